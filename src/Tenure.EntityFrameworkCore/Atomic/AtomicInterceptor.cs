@@ -58,7 +58,8 @@ internal sealed class AtomicInterceptor(ContextFences fences) : DbCommandInterce
         DbConnection connection, TransactionEventData eventData, DbTransaction result, CancellationToken cancellationToken = default) =>
         new(TransactionUsed(connection, eventData, result));
 
-    public override InterceptionResult<DbCommand> CommandCreating(CommandCorrelatedEventData eventData, InterceptionResult<DbCommand> result)
+    public override InterceptionResult<DbCommand> CommandCreating(
+        CommandCorrelatedEventData eventData, InterceptionResult<DbCommand> result)
     {
         Participant.Join(fences, eventData.Context)?.Atomic.ThrowIfInScope();
         return result;

@@ -14,7 +14,8 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
 {
     public override bool RetriesOnFailure => true;
 
-    public static async Task RunAsync(DbContext owner, WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost)
+    public static async Task RunAsync(
+        DbContext owner, WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost)
     {
         IEffect run = WorkConnection.EffectOf(scope)!;
         if (Providers.IsInMemory(owner.Database))

@@ -91,7 +91,8 @@ internal sealed class Participant(DbContext context, ContextState state, AtomicT
     {
         bool mayWrite = eventData.CommandSource != CommandSource.LinqQuery && Writes.MayWrite(command, eventData);
         if (mayWrite && eventData.CommandSource == CommandSource.Migrations) throw atomic.Refuse("change the schema with a migration");
-        bool writes = mayWrite && (!Writes.IsRaw(eventData) || StatementText.Writes(command.CommandText, atomic.Provider.HasBackslashEscapes));
+        bool writes = mayWrite
+            && (!Writes.IsRaw(eventData) || StatementText.Writes(command.CommandText, atomic.Provider.HasBackslashEscapes));
         await PrepareSessionAsync(eventData.IsAsync);
         await atomic.EnterAsync(command, Writes.CodeOf(command, eventData), writes ? Owner : null);
     }

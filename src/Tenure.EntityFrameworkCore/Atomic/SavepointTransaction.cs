@@ -48,14 +48,19 @@ internal sealed class SavepointTransaction(
             bool transactionOwned)
         {
             if (Participant.Of(connection.Context) is not { } participant)
-                return base.Create(connection, (transaction as WorkTransaction)?.Driver ?? transaction, transactionId, logger, transactionOwned);
+            {
+                DbTransaction driver = (transaction as WorkTransaction)?.Driver ?? transaction;
+                return base.Create(connection, driver, transactionId, logger, transactionOwned);
+            }
+
             NestedTransaction nested = transaction as NestedTransaction
                 ?? participant.Atomic.Savepoints.Find(participant)
                 ?? throw participant.Atomic.Refuse("pass its own transaction to UseTransaction");
             // EF Core insists on its own connection, where Dapper's transaction shows the container's.
             DbConnection shown = nested.ShownConnection;
             nested.ShownConnection = connection.DbConnection;
-            SavepointTransaction created = new(connection, nested, transactionId, logger, transactionOwned, Dependencies.SqlGenerationHelper);
+            SavepointTransaction created = new(
+                connection, nested, transactionId, logger, transactionOwned, Dependencies.SqlGenerationHelper);
             nested.ShownConnection = shown;
             return created;
         }

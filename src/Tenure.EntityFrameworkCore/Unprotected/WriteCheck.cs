@@ -33,7 +33,8 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         bool isProtected = hasTick || state?.StartingTransaction is not null || FencedTransaction.On(command.Connection!) is not null;
         if (isProtected || !Writes.MayWrite(command, eventData)) return null;
         string name = context.GetType().Name;
-        if (AtomicTransaction.Of(effect) is { HasCommitted: false } atomic) return new(command, eventData, () => atomic.OnWriteBeside(name));
+        if (AtomicTransaction.Of(effect) is { HasCommitted: false } atomic)
+            return new(command, eventData, () => atomic.OnWriteBeside(name));
         bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal)
             && command.CommandText.Contains($"'{Uri.EscapeDataString(token.Scope)}'", StringComparison.Ordinal);
         // A step refuses a write beside its transaction, whether that is fenced or not.

@@ -73,7 +73,8 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
 
         (await Database.ReadAsync()).ShouldBe(["seed", "other", "default"]);
 
-        static Task WriteTenantAsync(Shop shop) => shop.Database.ExecuteSqlRawAsync("INSERT INTO orders (text) VALUES (current_setting('app.tenant'))");
+        static Task WriteTenantAsync(Shop shop) =>
+            shop.Database.ExecuteSqlRawAsync("INSERT INTO orders (text) VALUES (current_setting('app.tenant'))");
     }
 
     private sealed class SessionTenant : DbConnectionInterceptor

@@ -54,7 +54,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     /// <param name="work">The application's code.</param>
     /// <param name="storeVersion">For a seed, runs the work unless its version is stored, and stores that.</param>
     /// <param name="lost">The run's token.</param>
-    public Task RunAsync(Func<Task> work, Func<SqlFence, DbTransaction, Func<Task>, CancellationToken, Task>? storeVersion, CancellationToken lost) =>
+    public Task RunAsync(
+        Func<Task> work, Func<SqlFence, DbTransaction, Func<Task>, CancellationToken, Task>? storeVersion, CancellationToken lost) =>
         RunAsync(
             async (_, transaction, _) =>
             {
@@ -140,7 +141,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             if (_refusal is not null) return new(_refusal.Message, _refusal.InnerException);
             _isRefusalFinal = isFinal;
             return _refusal = new(
-                $"{subject} cannot {action}, so nothing of it is committed: change that, or register it with {other} if it is safe to repeat.",
+                $"{subject} cannot {action}, so nothing of it is committed: change that, or register it with {other} "
+                + "if it is safe to repeat.",
                 cause);
         }
     }
@@ -154,7 +156,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     private static SqlProvider ProviderOf(WorkScope scope, DbConnection connection) =>
         WorkConnection.FenceOf(scope).Row(connection, scope.Leadership.Token).Provider is { IsExperimental: false } provider
             ? provider
-            : throw new NotSupportedException("Atomic jobs and seeds need PostgreSQL, MySQL, MariaDB or SQLite: use AddJob or RunAtStartup.");
+            : throw new NotSupportedException(
+                "Atomic jobs and seeds need PostgreSQL, MySQL, MariaDB or SQLite: use AddJob or RunAtStartup.");
 
     private async Task WorkAsync(Func<Task> work)
     {

@@ -3,7 +3,7 @@ using System.Data.Common;
 
 namespace Tenure;
 
-/// <summary>Gives a work a <see cref="WorkConnection"/> for each connection that it gets from the container without a driver's type.</summary>
+/// <summary>Gives a work a <see cref="WorkConnection"/> for each connection that it requests by a general type.</summary>
 /// <param name="contexts">The binding of an ORM, if the election has one.</param>
 internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBinding
 {
@@ -23,7 +23,8 @@ internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBin
         _ => contexts?.Bind(node, service, scope) ?? service,
     };
 
-    private static bool IsConnection(Type type) => type == typeof(DbConnection) || type == typeof(IDbConnection) || type == typeof(DbDataSource);
+    private static bool IsConnection(Type type) =>
+        type == typeof(DbConnection) || type == typeof(IDbConnection) || type == typeof(DbDataSource);
 
     private sealed class WorkDataSource(DbDataSource driver, WorkScope scope) : DbDataSource
     {

@@ -50,7 +50,8 @@ internal sealed class Savepoints(AtomicTransaction atomic)
         checksFirst: true);
 
     /// <inheritdoc cref="SaveAsync" path="/param"/>
-    public Task ReleaseAsync(NestedTransaction of, string? name) => atomic.ControlAsync(() => Release(IndexOf(of, name)), checksFirst: true);
+    public Task ReleaseAsync(NestedTransaction of, string? name) =>
+        atomic.ControlAsync(() => Release(IndexOf(of, name)), checksFirst: true);
 
     /// <inheritdoc cref="SaveAsync" path="/param"/>
     public Task RollBackAsync(NestedTransaction of, string? name) =>
