@@ -1,7 +1,7 @@
 using Microsoft.EntityFrameworkCore;
 using Tenure;
-using Tenure.Application;
 using Tenure.EntityFrameworkCore;
+using Tenure.Startup;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -20,20 +20,51 @@ public static class EntityFrameworkTenureExtensions
         where TContext : DbContext
     {
         TenureBuilder builder = services.AddTenure(name);
-        HostedApplication application = builder.Application;
-        if (application.Database.GetType() != typeof(ApplicationDatabase)) return builder;
-        application.Database = new ContextDatabase<TContext>(name);
-        application.ForEachElection(election => election.FenceContexts<TContext>(
-            host => host.GetRequiredKeyedService<SqlFence>(election.Name), coversDatabase: true));
+        if (builder.Application.Database is not NamedContexts contexts) builder.Application.Database = contexts = new(builder.Application);
+        contexts.Add<TContext>();
         return builder;
     }
 
     /// <summary>
-    /// Applies the migrations of each context that <c>AddTenure</c> has named, on one replica, while the others wait. A context
-    /// without any migration gets its tables as from <c>EnsureCreated</c>. The step's name is <c>migrate</c>.
+    /// Applies the migrations of each context that <c>AddTenure</c> has named, on one replica, while the others wait. It creates a
+    /// missing database, and the tables of a context without any migration. It precedes the application's other steps, and each
+    /// module may call it. The step's name is <c>migrate</c>.
     /// </summary>
     /// <param name="builder">The application.</param>
     /// <param name="configure">Sets how long this replica waits for its turn.</param>
+    /// <exception cref="InvalidOperationException">An earlier call has other options.</exception>
     public static TenureBuilder MigrateAtStartup(this TenureBuilder builder, Action<StartupStepOptions>? configure = null) =>
-        throw new NotImplementedException();
+        builder.MigrateAtStartup("migrate", configure);
+
+    /// <summary>Migrates in a step with another name, so that replicas with a former <c>RunAtStartup</c> take turns with it.</summary>
+    /// <param name="builder">The application.</param>
+    /// <param name="name">Identifies the step in all deployments: up to 64 ASCII letters, digits, <c>-</c> and <c>_</c>.</param>
+    /// <param name="configure">Sets how long this replica waits for its turn.</param>
+    /// <exception cref="InvalidOperationException">An earlier call has another name, or other options.</exception>
+    public static TenureBuilder MigrateAtStartup(this TenureBuilder builder, string name, Action<StartupStepOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        StartupStepOptions options = new();
+        configure?.Invoke(options);
+        MigrationStep step = new(builder.Application, name, options);
+        IServiceCollection services = builder.Application.Services;
+        ServiceDescriptor? first = services.FirstOrDefault(service => StepOf(service)?.Owner == step.Owner);
+        if (StepOf(first) is MigrationStep earlier)
+        {
+            return (earlier.Name, earlier.Version, earlier.WaitTimeout) == (step.Name, step.Version, step.WaitTimeout)
+                ? builder
+                : throw new InvalidOperationException(
+                    $"Two calls of MigrateAtStartup for '{step.Owner}' differ in their name or options: make them the same, or remove one.");
+        }
+
+        builder.Application.Own.Add(step);
+        if (first is null) return builder;
+        // The steps of earlier modules need their tables.
+        ServiceDescriptor added = services.Last(service => StepOf(service) == step);
+        services.Remove(added);
+        services.Insert(services.IndexOf(first), added);
+        return builder;
+
+        static StartupStep? StepOf(ServiceDescriptor? service) => service?.ImplementationInstance as StartupStep;
+    }
 }

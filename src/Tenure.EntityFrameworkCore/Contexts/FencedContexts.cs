@@ -32,12 +32,12 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
         _registrations.Contains(election) ? FencesOf(election).GetValueOrDefault(context) : null;
 
     /// <summary>Returns null for a context that has no database without a tenant.</summary>
-    private static Location? Locate(IServiceProvider scope, Type type)
+    public static Location? Locate(IServiceProvider scope, Type type)
     {
         try
         {
             DbContext context = (DbContext)scope.GetRequiredService(type);
-            if (!context.Database.IsRelational()) return new(Provider: null, Server: "", type.Name);
+            if (!context.Database.IsRelational()) return new(Provider: null, Server: "", type.Name, IsRelational: false);
             DbConnection connection = context.Database.GetDbConnection();
             if (string.IsNullOrEmpty(connection.ConnectionString)) return null;
             SqlProvider? provider = Providers.Find(context);
@@ -75,5 +75,5 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
         }
     }
 
-    private sealed record Location(SqlProvider? Provider, string Server, string Database);
+    internal sealed record Location(SqlProvider? Provider, string Server, string Database, bool IsRelational = true);
 }

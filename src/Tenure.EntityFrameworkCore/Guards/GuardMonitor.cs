@@ -51,7 +51,7 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
     /// <summary>Watches the database that a class of context has without a tenant.</summary>
     public void WatchDefault(Type context)
     {
-        _defaults.Enqueue(context);
+        if (!_defaults.Contains(context)) _defaults.Enqueue(context);
         Start();
     }
 

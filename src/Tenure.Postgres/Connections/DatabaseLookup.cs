@@ -40,7 +40,7 @@ internal static class DatabaseLookup
         return hasSameUser && hasSameTables ? source : null;
     }
 
-    private static DbDataSource? RequireNpgsql(DbDataSource? source)
+    public static DbDataSource? RequireNpgsql(DbDataSource? source)
     {
         if (source is null or NpgsqlDataSource) return source;
         using DbConnection connection = source.CreateConnection();

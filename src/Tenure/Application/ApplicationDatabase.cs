@@ -15,6 +15,9 @@ internal class ApplicationDatabase(string application)
             "AddTenure found no DbDataSource in the container. Register one, for example with AddNpgsqlDataSource or "
             + "AddMySqlDataSource, or name a DbContext with AddTenure<TContext>"));
 
+    /// <summary>Whether a test has replaced the database with one that has no connections.</summary>
+    public virtual bool IsInMemory(IServiceProvider host) => false;
+
     /// <summary>Returns what the host checks and raises.</summary>
     public virtual IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
         options.PerTenant ? fence.WithoutDatabase() : fence.Over(SourceIn(host));

@@ -22,6 +22,8 @@ internal sealed class HostedApplication
         Name = name;
         Database = new(name);
         Own = Election(name);
+        services.AddKeyedSingleton(name, (host, _) => DefaultBackend.Choose(host, this));
+        GuardRefusals.Watch();
     }
 
     public IServiceCollection Services { get; }
@@ -60,9 +62,12 @@ internal sealed class HostedApplication
     public LeaderElectionBuilder Election(string name)
     {
         if (_elections.TryGetValue(name, out LeaderElectionBuilder? election)) return election;
-        _elections[name] = election = Services.AddLeaderElection(name);
+        _elections[name] = election = Services.AddLeaderElection(name)
+            .UseBuiltInBackend((host, context) => host.GetRequiredKeyedService<BackendFactory>(Name)(context));
         // A later call may make the election a group.
-        Services.AddKeyedSingleton(name, (_, _) => election.IsGroup ? SqlFence.ForGroup(name, Options.Fence) : new(name, Options.Fence));
+        Services.AddKeyedSingleton(name, (_, _) => election.IsGroup
+            ? SqlFence.ForGroup(name, Options.Fence)
+            : new(name, Options.Fence) { ServesJobs = election.Registration.Workload is JobSetWorkload });
         Services.AddSingleton(host => host.GetRequiredKeyedService<SqlFence>(name).Dumps);
         election.WithFence(host => Database.CreateFence(host, host.GetRequiredKeyedService<SqlFence>(name), Options.Fence));
         election.ExtendBinding(contexts => new ConnectionBinding(contexts));

@@ -1,6 +1,6 @@
 namespace Tenure;
 
-/// <summary>The options of a startup step of <c>AddTenure</c>.</summary>
+/// <summary>The options of <c>RunAtStartup</c> and <c>MigrateAtStartup</c> of <c>AddTenure</c>.</summary>
 public sealed class StartupStepOptions
 {
     /// <summary>If set, no replica runs the step again after it has succeeded for this version.</summary>
@@ -8,11 +8,11 @@ public sealed class StartupStepOptions
 
     /// <summary>How long this replica waits for its turn; by default ten minutes. It does not limit the step.</summary>
     public TimeSpan? WaitTimeout { get; set; }
+}
 
-    internal static StartupStepOptions From(Action<StartupStepOptions>? configure)
-    {
-        StartupStepOptions options = new();
-        configure?.Invoke(options);
-        return options;
-    }
+/// <summary>The options of <see cref="TenureBuilder.SeedAtStartup"/>.</summary>
+public sealed class SeedOptions
+{
+    /// <inheritdoc cref="StartupStepOptions.WaitTimeout"/>
+    public TimeSpan? WaitTimeout { get; set; }
 }

@@ -27,10 +27,19 @@ public sealed partial class TenureBuilder
         where T : class
     {
         ArgumentNullException.ThrowIfNull(run);
-        StartupStepOptions options = StartupStepOptions.From(configure);
-        Application.Own.RunAtStartup(
-            name, (services, token) => run(ActivatorUtilities.GetServiceOrCreateInstance<T>(services), token), options.Version, options.WaitTimeout);
+        StartupStepOptions options = new();
+        configure?.Invoke(options);
+        Application.Own.RunAtStartup(name, RunAsync, options.Version, options.WaitTimeout);
         return this;
+
+        async Task RunAsync(IServiceProvider scope, CancellationToken lost)
+        {
+            T? registered = scope.GetService<T>();
+            T step = registered ?? ActivatorUtilities.CreateInstance<T>(scope);
+            await using IAsyncDisposable? asynchronous = registered is null ? step as IAsyncDisposable : null;
+            using IDisposable? synchronous = registered is null && asynchronous is null ? step as IDisposable : null;
+            await run(step, lost);
+        }
     }
 
     /// <summary>Runs a seed or a backfill like an atomic job, before the host starts. It has one effect for each version.</summary>
@@ -40,11 +49,13 @@ public sealed partial class TenureBuilder
     /// <param name="run">Calls the seed.</param>
     /// <param name="configure">Sets how long this replica waits for its turn.</param>
     public TenureBuilder SeedAtStartup<[DynamicallyAccessedMembers(PublicConstructors)] T>(
-        string name, string version, Func<T, CancellationToken, Task> run, Action<StartupStepOptions>? configure = null)
+        string name, string version, Func<T, CancellationToken, Task> run, Action<SeedOptions>? configure = null)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(run);
-        Application.Own.Add(new DataStep(Application.Name, name, version, StartupStepOptions.From(configure).WaitTimeout)
+        SeedOptions options = new();
+        configure?.Invoke(options);
+        Application.Own.Add(new DataStep(Application.Name, name, version, options.WaitTimeout)
         {
             FindFence = hosted => hosted.RegisteredFences.OfType<IDatabaseFence>().FirstOrDefault(),
             RunAsync = (scope, step, lost) => Application.Database.RunAtomicAsync(

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Tenure.Startup;
 
 /// <summary>A step that may do anything, such as creating the fence. Its version is stored in a record, after it has returned.</summary>
-internal sealed class UnfencedStep(
+internal class UnfencedStep(
     string owner, string name, string? version, TimeSpan? waitTimeout, Func<IServiceProvider, CancellationToken, Task> step)
     : StartupStep(owner, name, version, waitTimeout)
 {

@@ -38,6 +38,8 @@ internal sealed class SqliteProvider : SqlProvider
 
     public override RecordTable Records(string name) => new SqliteRecordTable(name);
 
+    public override DbDataSource? ForElections(DbDataSource database) => ElectionFile.Beside(database);
+
     public override string QuoteUser(string user) =>
         throw new ArgumentException($"SQLite has no users, so nothing can be granted to '{user}'.");
 

@@ -1,0 +1,117 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
+using Tenure.Application;
+using Tenure.Startup;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>The step of <c>MigrateAtStartup</c>. It reads the application's contexts when it runs, because later modules add some.</summary>
+internal sealed class MigrationStep(HostedApplication application, string name, StartupStepOptions options)
+    : UnfencedStep(application.Name, name, options.Version, options.WaitTimeout, (scope, lost) => RunAsync(application, scope, lost))
+{
+    public override string? FindProblem(HostedElection hosted) => application.Database is NamedContexts
+        ? null
+        : $"MigrateAtStartup has no context to migrate, so name one with AddTenure<TContext>(\"{Owner}\").";
+
+    /// <summary>The step's lease is in the database, so each replica first creates that if it is missing.</summary>
+    public override async Task<StepState> ReadAsync(HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken)
+    {
+        await using (AsyncServiceScope scope = hosted.Services.CreateAsyncScope())
+        {
+            Type? type = ((NamedContexts)application.Database).Locate(scope.ServiceProvider)
+                .FirstOrDefault(each => each.Database.Provider?.Server is not null).Context;
+            try
+            {
+                if (type is not null) await CreateDatabaseAsync(CreatorOf(Resolve(scope.ServiceProvider, type)), cancellationToken);
+            }
+            catch (Exception exception) when ((exception as DbException ?? exception.InnerException) is DbException { IsTransient: true } away)
+            {
+                throw new LeaderElectionException(OneLine.Of(away.Message), isTransient: true, exception);
+            }
+        }
+
+        return await base.ReadAsync(hosted, candidate, cancellationToken);
+    }
+
+    private static DbContext Resolve(IServiceProvider scope, Type type) => (DbContext)scope.GetRequiredService(type);
+
+    private static IRelationalDatabaseCreator CreatorOf(DbContext context) => context.GetService<IRelationalDatabaseCreator>();
+
+    private static async Task CreateDatabaseAsync(IRelationalDatabaseCreator database, CancellationToken cancellationToken)
+    {
+        if (await database.ExistsAsync(cancellationToken)) return;
+        try
+        {
+            await database.CreateAsync(cancellationToken);
+        }
+        catch (DbException)
+        {
+            // Another replica may have been faster.
+            if (!await database.ExistsAsync(cancellationToken)) throw;
+        }
+    }
+
+    private static async Task RunAsync(HostedApplication application, IServiceProvider scope, CancellationToken lost)
+    {
+        NamedContexts contexts = (NamedContexts)application.Database;
+        Type[] shared = [.. contexts.Locate(scope).Select(each => each.Context)];
+        foreach (Type type in shared) await MigrateAsync(Resolve(scope, type), lost);
+        if (contexts.Types.Except(shared).ToArray() is not [_, ..] ofTenants) return;
+        Tenants tenants = application.Tenants ?? throw new InvalidOperationException(
+            $"{ofTenants[0].Name} has no database: give it a connection string, or call UseTenants if each tenant has its own.");
+        foreach (string tenant in await tenants.ListAsync(scope, lost))
+        {
+            await using AsyncServiceScope ofTenant = scope.CreateAsyncScope();
+            tenants.Enter?.Invoke(ofTenant.ServiceProvider, tenant);
+            foreach (Type type in ofTenants) await MigrateAsync(Resolve(ofTenant.ServiceProvider, type), lost);
+        }
+    }
+
+    private static async Task MigrateAsync(DbContext context, CancellationToken lost)
+    {
+        bool isRelational = context.Database.IsRelational();
+        if (isRelational && context.Database.GetMigrations().Any())
+        {
+            await context.Database.MigrateAsync(lost);
+            return;
+        }
+
+        // EnsureCreated would silently skip a database with the tables of another context.
+        if (isRelational && await CreatorOf(context).ExistsAsync(lost) && await CreatorOf(context).HasTablesAsync(lost))
+            await CreateMissingTablesAsync(context, lost);
+        await context.Database.EnsureCreatedAsync(lost);
+    }
+
+    private static async Task CreateMissingTablesAsync(DbContext context, CancellationToken lost)
+    {
+        ISqlGenerationHelper sql = context.GetService<ISqlGenerationHelper>();
+        ITable[] tables = [.. context.GetService<IDesignTimeModel>().Model.GetRelationalModel().Tables.Where(t => !t.IsExcludedFromMigrations)];
+        List<string> missing = [];
+        foreach (ITable table in tables)
+        {
+            try
+            {
+                string query = $"SELECT 1 FROM {sql.DelimitIdentifier(table.Name, table.Schema)} WHERE 1 = 0";
+                await context.Database.UseConnectionAsync(connection => connection.ReadValueAsync(query, transaction: null, lost), lost);
+            }
+            catch (DbException exception) when (Providers.Find(context)?.Classify(exception) == SqlErrorKind.NoTable)
+            {
+                missing.Add(table.Name);
+            }
+        }
+
+        if (missing is []) return;
+        if (missing.Count < tables.Length)
+        {
+            throw new InvalidOperationException(
+                $"{context.GetType().Name} has no migrations, and its database has only some of its tables ('{missing[0]}' is missing): "
+                + "add migrations, or delete the database if you do not need its data.");
+        }
+
+        await CreatorOf(context).CreateTablesAsync(lost);
+    }
+}

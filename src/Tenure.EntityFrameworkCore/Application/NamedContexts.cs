@@ -1,0 +1,100 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Tenure.Application;
+using Tenure.Startup;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>
+/// The contexts that the calls of <c>AddTenure</c> have named. Those that have a database without a tenant must have the same one,
+/// so that the order of the modules cannot move the elections.
+/// </summary>
+internal sealed class NamedContexts(HostedApplication application) : ApplicationDatabase(application.Name)
+{
+    private readonly OrderedDictionary<Type, ApplicationDatabase> _databases = [];
+
+    public IEnumerable<Type> Types => _databases.Keys;
+
+    public void Add<TContext>()
+        where TContext : DbContext
+    {
+        if (!_databases.TryAdd(typeof(TContext), new ContextDatabase<TContext>(application.Name))) return;
+        if (_databases.Count == 1) application.Services.AddKeyedSingleton(application.Name, (host, _) => FindDefault(host));
+        application.ForEachElection(election => election.FenceContexts<TContext>(
+            host => host.GetRequiredKeyedService<SqlFence>(election.Name), coversDatabase: true));
+    }
+
+    /// <summary>Returns the contexts that have a database in the scope, with that database.</summary>
+    public (Type Context, FencedContexts.Location Database)[] Locate(IServiceProvider scope) =>
+    [
+        .. from type in Types let database = FencedContexts.Locate(scope, type) where database is not null select (type, database),
+    ];
+
+    public override bool IsInMemory(IServiceProvider host) => DefaultIn(host).Database is { IsRelational: false };
+
+    public override DbDataSource SourceIn(IServiceProvider host)
+    {
+        (Type context, FencedContexts.Location? database) = DefaultIn(host);
+        try
+        {
+            return _databases[context].SourceIn(host);
+        }
+        catch (UnknownClientException unknown) when (database is null && application.Tenants is not null)
+        {
+            throw new UnknownClientException(
+                $"{unknown.Message} If it needs a tenant, also name a context that needs none, with AddTenure<TCatalog>(\"{application.Name}\").");
+        }
+    }
+
+    /// <summary>Each context is checked, and one fence stands for all.</summary>
+    public override IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
+        _databases.ToDictionary(each => each.Key, each => each.Value.CreateFence(host, fence, options))[DefaultIn(host).Context];
+
+    public override Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost) =>
+        _databases[ContextOf(scope.Services.Host, tick?.ScheduleName)].RunAtomicAsync(scope, tick, step, work, lost);
+
+    private static T InScope<T>(IServiceProvider host, Func<IServiceProvider, T> read)
+    {
+        using IDisposable outside = Leadership.Leave();
+        AsyncServiceScope scope = host.CreateAsyncScope();
+        try
+        {
+            return read(scope.ServiceProvider);
+        }
+        finally
+        {
+            // A context may depend on a service that has only DisposeAsync.
+            Synchronously.Run(() => scope.DisposeAsync().AsTask());
+        }
+    }
+
+    /// <summary>A tenant's transaction belongs in its own database, if it has one beside the catalog's.</summary>
+    private Type ContextOf(IServiceProvider host, string? tenant)
+    {
+        DefaultContext shared = DefaultIn(host);
+        if (tenant is null || _databases.Count == 1) return shared.Context;
+        return InScope(host, scope =>
+        {
+            application.Tenants!.Enter?.Invoke(scope, tenant);
+            return Locate(scope).FirstOrDefault(each => each.Database.IsRelational && each.Database != shared.Database).Context;
+        }) ?? shared.Context;
+    }
+
+    private DefaultContext DefaultIn(IServiceProvider host) => host.GetRequiredKeyedService<DefaultContext>(application.Name);
+
+    private DefaultContext FindDefault(IServiceProvider host)
+    {
+        // A test may have moved only some contexts to memory.
+        var located = InScope(host, Locate).OrderBy(each => !each.Database.IsRelational).ToArray();
+        if (located is not [var first, ..]) return new(Types.First(), Database: null);
+        return located.FirstOrDefault(each => each.Database.IsRelational && each.Database != first.Database).Context is { } other
+            ? throw new UnknownClientException(
+                $"AddTenure(\"{application.Name}\") names {first.Context.Name} and {other.Name}, which connect to different databases: "
+                + "give both the same server and database, or give each database an application with a name of its own.")
+            : new(first.Context, first.Database);
+    }
+
+    /// <summary>The context with the elections and the host's fence. Its database is null if all contexts need a tenant.</summary>
+    private sealed record DefaultContext(Type Context, FencedContexts.Location? Database);
+}

@@ -1,0 +1,43 @@
+using System.Data.Common;
+using Microsoft.Extensions.DependencyInjection;
+using Tenure.InMemory;
+using Tenure.Sql;
+
+namespace Tenure.Application;
+
+/// <summary>The backend in an application's database. A host has one for each application, whose elections share its connections.</summary>
+internal abstract class DefaultBackend
+{
+    /// <summary>This package refers to no driver. The trimmer keeps the class because its name is a constant.</summary>
+    private const string OfPostgres = "Tenure.Postgres.PostgresDefaultBackend, Tenure.Postgres";
+
+    /// <exception cref="UnknownClientException">The host has no such database, or lacks its package.</exception>
+    public static BackendFactory Choose(IServiceProvider host, HostedApplication application)
+    {
+        if (application.Database.IsInMemory(host)) return InMemory(host);
+        DbDataSource source = application.Database.SourceIn(host);
+        using DbConnection connection = source.CreateConnection();
+        SqlProvider provider = application.Options.Fence.Dialect is { } dialect
+            ? SqlProviders.Of(dialect)
+            : SqlProviders.Detect(connection, $"{nameof(TenureOptions)}.{nameof(TenureOptions.Fence)}");
+        if (provider.Dialect == SqlDialect.PostgreSql)
+        {
+            Type type = Type.GetType(OfPostgres) ?? throw new UnknownClientException(
+                $"AddTenure(\"{application.Name}\") has a PostgreSQL database, so add the package Tenure.Postgres to the application.");
+            DefaultBackend postgres = (DefaultBackend)Activator.CreateInstance(type)!;
+            return ApplicationClients.Find(host, application.Name, _ => postgres.On(source, application.Options.CreateTables));
+        }
+
+        if (provider.ForElections(source) is not { } forElections) return InMemory(host);
+        SqlElectionOptions sql = new() { Dialect = provider.Dialect, CreateTable = application.Options.CreateTables || forElections != source };
+        return context => sql.Connect(context, ReservedConnection.Of(forElections));
+    }
+
+    protected abstract BackendFactory On(DbDataSource source, bool createsTables);
+
+    private static BackendFactory InMemory(IServiceProvider host)
+    {
+        InMemoryElections elections = host.GetService<InMemoryElections>() ?? new(host.GetService<TimeProvider>());
+        return context => new InMemoryElectionBackend(elections.Of(context.Name), context.Options);
+    }
+}
