@@ -94,7 +94,8 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         {
             return Defer(exception.Message, withoutDatabase);
         }
-        catch (FenceException exception) when (exception is { Problem: FenceProblem.NotProvisioned } and not UnfitFenceException)
+        catch (FenceException exception) when (
+            exception is { Problem: FenceProblem.NotProvisioned } and not UnfitFenceException && !fence.AddsRows)
         {
             throw MissingFence.Of(context, fence, exception, " If only the tenants' databases have one, set SqlFenceOptions.PerTenant.");
         }

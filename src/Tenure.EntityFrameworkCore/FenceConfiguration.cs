@@ -19,6 +19,7 @@ internal sealed class FenceConfiguration<TContext>(FencedContexts contexts, IEnu
 
     public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
     {
+        if (contexts.AddsRows) optionsBuilder.AddInterceptors(EmptyDatabaseInterceptor.Instance);
         if (!_mayBeFenced)
         {
             optionsBuilder.AddInterceptors(_fences.Interceptors.OfType<CommandFence>().Single());

@@ -21,6 +21,9 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
 
     private readonly ConcurrentDictionary<string, Dictionary<Type, SqlFence>> _fences = [];
 
+    /// <summary>Whether a registration may have created Tenure's tables before the application has created its own.</summary>
+    public bool AddsRows => _registrations.SelectMany(each => each).Any(each => each.Fence(host).AddsRows);
+
     /// <summary>A context's options are built before its database is known.</summary>
     public bool MayFence(Type context) =>
         _registrations.SelectMany(each => each).Any(each => each.CoversDatabase || each.Context == context);

@@ -98,7 +98,7 @@ internal sealed partial class LeaderContext(
         {
             return await fence.BeginAndWatchAsync(connection, Token, level, kind, IsHeld, cancellationToken);
         }
-        catch (FenceException exception) when (exception.Problem == FenceProblem.NotProvisioned)
+        catch (FenceException exception) when (exception.Problem == FenceProblem.NotProvisioned && !fence.AddsRows)
         {
             throw MissingFence.Of(context, fence, exception);
         }

@@ -64,6 +64,9 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
     /// <summary>The name under which a host looks for this token's fences and services.</summary>
     internal string Registration => _origin?.Registration ?? Scope;
 
+    /// <summary>Null unless this process has won the token. A fence may keep the token for much longer than its leadership.</summary>
+    internal WeakReference<Leadership>? WonFor { get; set; }
+
     /// <summary>Null unless a host runs work with this token.</summary>
     internal HostedToken? Hosted => _hosted;
 

@@ -31,6 +31,7 @@ public sealed partial class Leadership : IAsyncDisposable
         _clock = clock;
         _runtime = runtime;
         Token = token;
+        token.WonFor ??= new(this);
         Extend(deadline);
     }
 
@@ -122,6 +123,12 @@ public sealed partial class Leadership : IAsyncDisposable
 
     /// <summary>Notifies a waiting successor that the work has ended: see <see cref="DepositionNotice"/>.</summary>
     internal Func<Task>? ConfirmDeposition { get; set; }
+
+    /// <summary>The leadership that has the lease: this one, or a partition's seat.</summary>
+    internal Leadership Root => _parent?.Root ?? this;
+
+    /// <summary>Asks the backend who leads the election. Null without a lease of its own.</summary>
+    internal Func<CancellationToken, Task<LeaderInfo?>>? ReadLeader { get; init; }
 
     /// <summary>The time until the deadline, negative after it. Reading it has no side effect.</summary>
     internal TimeSpan Left => Deadline - _clock.Now;

@@ -109,8 +109,8 @@ internal static class StartupChecks
             hosted.Logger.FenceUnchecked(election, fence.GetType().Name, FenceTimeout);
             return null;
         }
-        catch (FenceException exception)
-            when (exception.Problem is FenceProblem.NotProvisioned or FenceProblem.Damaged or FenceProblem.WrongScope)
+        catch (FenceException exception) when (exception is UnfitFenceException
+            || exception.Problem is FenceProblem.NotProvisioned or FenceProblem.Damaged or FenceProblem.WrongScope)
         {
             throw new UnfitFenceException(exception.Problem, $"Election '{election}': {exception.Message}");
         }

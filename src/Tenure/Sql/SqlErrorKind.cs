@@ -27,6 +27,6 @@ internal enum SqlErrorKind
     /// <summary>Another session has created the same table at the same time.</summary>
     Duplicate,
 
-    /// <summary>The session has selected no database.</summary>
+    /// <summary>The session has selected no database, or no schema that exists.</summary>
     NoDatabase,
 }

@@ -35,7 +35,12 @@ internal sealed class EmptyDatabaseQuery : IObserver<DiagnosticListener>, IObser
     {
         if (value.Key != CommandExecuting || Current.Value != this || value.Value is not { } data) return;
         if (data.GetType().GetProperty("Command")?.GetValue(data) is not DbCommand command) return;
-        if ($"{data.GetType().GetProperty("ExecuteMethod")?.GetValue(data)}" != nameof(command.ExecuteScalar)) return;
+        if ($"{data.GetType().GetProperty("ExecuteMethod")?.GetValue(data)}" == nameof(command.ExecuteScalar)) Rewrite(command);
+    }
+
+    /// <summary>Changes the command only if it is the query of <c>EnsureCreated</c>.</summary>
+    public static void Rewrite(DbCommand command)
+    {
         foreach ((string condition, string name) in SqlProviders.All.Select(provider => provider.AnyTableQuery))
         {
             string withoutOwn = $"{name} NOT LIKE 'tenure!_%' ESCAPE '!' AND {condition}";

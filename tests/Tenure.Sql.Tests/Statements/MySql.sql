@@ -45,6 +45,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
 -- MySqlFenceTable KeepSession
 DO 0; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')
 
+-- MySqlFenceTable LimitIdleTime
+DO 0; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'), /*! @tenure_wait_timeout */ = @@wait_timeout, wait_timeout = 53
+
 -- MySqlFenceTable ListKeys
 SELECT scope, number FROM the_name
 
@@ -109,6 +112,9 @@ RELEASE SAVEPOINT tenure_fence
 
 -- MySqlFenceTable RequireTransaction
 SAVEPOINT tenure_probe; RELEASE SAVEPOINT tenure_probe
+
+-- MySqlFenceTable RestoreIdleTime
+DO 0; SET wait_timeout = /*! @tenure_wait_timeout */
 
 -- MySqlFenceTable RightToEnd
 PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB
@@ -688,6 +694,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
 -- MySqlPartitionFenceTable KeepSession
 DO 0; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')
 
+-- MySqlPartitionFenceTable LimitIdleTime
+DO 0; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'), /*! @tenure_wait_timeout */ = @@wait_timeout, wait_timeout = 53
+
 -- MySqlPartitionFenceTable ListKeys
 SELECT scope, number FROM the_name
 
@@ -762,6 +771,9 @@ RELEASE SAVEPOINT tenure_fence
 -- MySqlPartitionFenceTable RequireTransaction
 SAVEPOINT tenure_probe; RELEASE SAVEPOINT tenure_probe
 
+-- MySqlPartitionFenceTable RestoreIdleTime
+DO 0; SET wait_timeout = /*! @tenure_wait_timeout */
+
 -- MySqlPartitionFenceTable RightToEnd
 PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB
 
@@ -772,6 +784,11 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
 
 -- MySqlPartitionFenceTable Unmark
 DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
+
+-- MySqlPartitionStatements Add
+INSERT IGNORE INTO the_table (scope, format, number, token) SELECT scope, 1, number, token FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
+    scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
+    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted
 
 -- MySqlPartitionStatements Create
 INSERT IGNORE INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (

@@ -192,7 +192,7 @@ INSERT INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership
 COMMIT
 
 -- PostgresFenceTable CannotRaise
-SELECT current_setting('transaction_read_only') = 'on' OR to_regclass('the_name') IS NULL
+SELECT current_setting('transaction_read_only') = 'on' OR NULLIF(to_regclass('the_name') IS NULL, true)
     OR EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = to_regclass('the_name'))
 
 -- PostgresFenceTable CommitIfIntact
@@ -258,6 +258,10 @@ WHERE fence.scope = @scope AND fence.number <= @number AND holder.pid <> pg_back
     WHERE session.pid = holder.pid AND actor.rolname = session_user AND (NOT owner.rolsuper OR actor.rolsuper)
         AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))))
 GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::integer::oid)
+
+-- PostgresFenceTable LimitIdleTime
+SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
+    CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true), set_config('idle_in_transaction_session_timeout', '53s', true)
 
 -- PostgresFenceTable ListKeys
 SELECT scope, number FROM the_name
@@ -520,6 +524,9 @@ CREATE TRIGGER tenure_fence_truncate BEFORE TRUNCATE ON the_table FOR EACH STATE
 $statements$, '<tenure fences>', fences), '<quoted tenure fences>', replace(fences, '''', '''''')); END $migration$;
 END IF; END $restore$;
 
+-- PostgresPartitionStatements Add
+INSERT INTO the_table (scope, format, number, token) SELECT scope, 1, number, token FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) ON CONFLICT DO NOTHING
+
 -- PostgresPartitionStatements Create
 SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
     CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true);
@@ -551,8 +558,8 @@ WITH provisioned AS MATERIALIZED (
 ), raised AS (
     INSERT INTO the_table AS fence (scope, format, number, token)
     SELECT scope, 1, number, token FROM provisioned, json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) WHERE coalesce(
-        (SELECT true FROM the_table WHERE scope = wanted.scope FOR NO KEY UPDATE SKIP LOCKED),
-        (SELECT false FROM the_table WHERE scope = wanted.scope), true)
+        (SELECT @trusted OR number > 0 FROM the_table WHERE scope = wanted.scope FOR NO KEY UPDATE SKIP LOCKED),
+        (SELECT false FROM the_table WHERE scope = wanted.scope), @trusted)
     ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token
     WHERE fence.number < excluded.number AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
     ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END RETURNING scope, tableoid

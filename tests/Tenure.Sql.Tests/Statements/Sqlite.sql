@@ -100,6 +100,10 @@ SELECT 1 FROM sqlite_master WHERE name = 'tenure_the_table_the_change' COLLATE N
 SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = 'the_table' COLLATE NOCASE
 AND 'the_column' COLLATE NOCASE IN (SELECT name FROM pragma_table_xinfo('the_table'))
 
+-- SqlitePartitionStatements Add
+INSERT OR IGNORE INTO the_table (scope, format, number, token) SELECT scope, 1, number, token FROM (SELECT json_extract(value, '$.scope') AS scope, json_extract(value, '$.number') AS number, json_extract(value, '$.token') AS token
+FROM json_each(@batch)) AS wanted
+
 -- SqlitePartitionStatements Create
 INSERT OR IGNORE INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM (SELECT json_extract(value, '$.scope') AS scope, json_extract(value, '$.number') AS number, json_extract(value, '$.token') AS token
 FROM json_each(@batch)) AS wanted

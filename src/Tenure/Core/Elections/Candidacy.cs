@@ -272,7 +272,10 @@ internal sealed class Candidacy : ILeadershipOwner
 
         FencingToken token = FencingToken.Create(_election, _number, _options.CandidateId);
         _journal.Writes.NewestToken = token;
-        _leadership = new Leadership(this, token with { Writes = _journal.Writes }, _clock, _runtime, deadline);
+        _leadership = new Leadership(this, token with { Writes = _journal.Writes }, _clock, _runtime, deadline)
+        {
+            ReadLeader = cancellationToken => _runtime.Run(() => _backend.GetLeaderAsync(cancellationToken)),
+        };
         _longest = _leadership.Left;
         _journal.Elected(_leadership, _clock.Now - _began);
         _outcome.TrySetResult(_leadership);

@@ -52,6 +52,7 @@ internal sealed partial class FenceRow
         // Outside a transaction, a multiplexed command cannot be cancelled while it waits for a standby.
         if (table.Partitions.RaiseJobs is not { } statement || Provider.IsMultiplexed(connection)) return [];
         await using DbCommand command = BatchCommand(statement, tokens);
+        command.AddParameter("@trusted", !table.AddsRows);
         try
         {
             return await WaitForStandbysAsync(command, ReadRaisedAsync, cancellationToken);
@@ -76,8 +77,7 @@ internal sealed partial class FenceRow
         }
     }
 
-    /// <exception cref="FenceException">The job has no rows yet, and the set has no fence.</exception>
-    private async Task<FenceStatus> ReadOrAddJobAsync(CancellationToken cancellationToken)
+    private void ThrowIfNamesAreTooLong()
     {
         if (MembershipKey.Length > FenceTable.MaxScopeLength)
         {
@@ -86,7 +86,11 @@ internal sealed partial class FenceRow
                 $"The names of {Subject} and of '{JobSet}' are too long for a fence: percent-encoded, they may have "
                 + $"{FenceTable.MaxScopeLength - 1} characters together.");
         }
+    }
 
+    /// <exception cref="FenceException">The job has no rows yet, and the set has no fence.</exception>
+    private async Task<FenceStatus> ReadOrAddJobAsync(CancellationToken cancellationToken)
+    {
         await using DbCommand read = JobCommand(table.ReadJob);
         (FenceStatus status, bool isMember) = await ReadAsync(read, cancellationToken);
         if (isMember) return status;

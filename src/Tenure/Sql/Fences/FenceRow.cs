@@ -35,8 +35,9 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     private bool IsCreatedByRaise => Kind is FenceRowKind.Partition or FenceRowKind.Job;
 
     /// <summary>A partition's row does not know the name of its group.</summary>
-    private string Advice =>
-        ScriptAdvice.ForFence(table, Kind == FenceRowKind.Partition ? null : JobSet ?? scope, Kind == FenceRowKind.Group);
+    private string? ProvisionedName => Kind == FenceRowKind.Partition ? null : JobSet ?? scope;
+
+    private string Advice => ScriptAdvice.ForFence(table, ProvisionedName, Kind == FenceRowKind.Group);
 
     /// <summary>Returns the value of the column <c>scope</c>.</summary>
     public static string KeyOf(string scope, bool isGroup) => Uri.EscapeDataString(scope) + (isGroup ? "/" : "");
@@ -85,10 +86,14 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         return (await ReadAsync(command, cancellationToken)).Status;
     }
 
-    /// <summary>Returns whether the row has this token already. Creates the rows that a job lacks.</summary>
+    /// <summary>Returns whether the row has this token already. Creates the missing rows that it may.</summary>
     /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
-    public async Task<bool> HasAsync(FencingToken token, CancellationToken cancellationToken) =>
-        Has(token, await (JobSet is null ? ReadAsync(cancellationToken) : ReadOrAddJobAsync(cancellationToken)));
+    public async Task<bool> HasAsync(FencingToken token, CancellationToken cancellationToken)
+    {
+        if (JobSet is not null) ThrowIfNamesAreTooLong();
+        if (table.AddsRows) return Has(token, await ReadAndAddAsync(token, cancellationToken));
+        return Has(token, await (JobSet is null ? ReadAsync(cancellationToken) : ReadOrAddJobAsync(cancellationToken)));
+    }
 
     /// <summary>
     /// Keeps the row as it is until the transaction ends. Returns whether the row has this token, and the transaction
@@ -350,6 +355,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
 
     private FenceException NotProvisioned(Exception? missingTable = null)
     {
+        if (table.AddsRows) return new FenceException(FenceProblem.NotProvisioned, DescribeMissing(missingTable is not null), missingTable);
         if (JobSet is not null) return new FenceRow(JobSet, table, connection).NotProvisioned(missingTable);
         string method = Kind == FenceRowKind.Election
             ? $"{nameof(SqlFence)}.{nameof(SqlFence.ProvisionAsync)}"

@@ -45,6 +45,13 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// <summary>Runs at the first use of each database. Null if this kind of database does not need it.</summary>
     public DumpCheck? Dumps { get; set; }
 
+    /// <summary>Those of the fence that uses this object, if any. A registration may still change them.</summary>
+    public SqlFenceOptions? Options { get; set; }
+
+    public bool AddsRows => Options is { AddsRows: true } && Partitions.Add is not null;
+
+    public bool CreatesTables => AddsRows && Options!.CreatesTables;
+
     public StorageCheck Storage => field ??= new StorageCheck(this);
 
     /// <summary>
@@ -124,9 +131,15 @@ internal abstract class FenceTable(SqlProvider provider, string name)
 
     /// <summary>
     /// Selects true where a raise must not be tried. A replica may accept it from a privileged user, which would stop its
-    /// replication. Null if an attempt is harmless.
+    /// replication. It may select null for a missing table. The property is null if an attempt is harmless.
     /// </summary>
     public virtual string? CannotRaise => null;
+
+    /// <summary>Makes the server end the session if its transaction idles for so many seconds; null without sessions.</summary>
+    public virtual string? LimitIdleTime(long seconds) => null;
+
+    /// <summary>Undoes <see cref="LimitIdleTime"/>; null if the transaction's end does.</summary>
+    public virtual string? RestoreIdleTime => null;
 
     /// <summary>Whether the driver begins a transaction for <see cref="Raise"/>.</summary>
     public virtual bool RaisesInTransaction => true;

@@ -75,7 +75,7 @@ public sealed partial class SqlFence
         CallerContext.Leave();
         string scope = ScopeOf(partition);
         GroupRows rows = Rows(connection);
-        await rows.Own.ReadAsync(cancellationToken);
+        await rows.Own.PrepareAndReadAsync(cancellationToken);
         return await rows.RowOf(scope).ReadAsync(cancellationToken);
     }
 

@@ -19,10 +19,10 @@ public sealed partial class SqlFence
         FenceRow row = Row(connection, token);
         try
         {
-            if (!HasRaised(connection, token) && row.Table.CannotRaise is { } query)
+            if (!HasRaised(connection, token))
             {
-                await using DbCommand command = row.Command(query);
-                if (Convert.ToBoolean(await command.ExecuteScalarAsync(cancellationToken), provider: null)) return false;
+                bool? cannotRaise = await row.CannotRaiseAsync(cancellationToken);
+                if (cannotRaise ?? !await row.TryCreateTablesAsync(cancellationToken)) return false;
             }
 
             await Raiser(token).RaiseAsync(row, token, cancellationToken);
@@ -33,7 +33,8 @@ public sealed partial class SqlFence
             // A former leader may read, because the fence refuses whatever it writes.
             return true;
         }
-        catch (FenceException exception) when (exception.Problem is FenceProblem.NotProvisioned or FenceProblem.Denied)
+        catch (FenceException exception) when (
+            exception.Problem is FenceProblem.NotProvisioned or FenceProblem.Denied or FenceProblem.LeaseEnded)
         {
             return false;
         }

@@ -18,6 +18,8 @@ public sealed partial class SqlFence
     /// <summary>The same for tokens with an origin, which share their sessions as partitions do.</summary>
     private FenceTable? _sharedTable;
 
+    internal bool AddsRows => _options.AddsRows;
+
     private FenceRowKind RowKind => IsGroup ? FenceRowKind.Partition : FenceRowKind.Election;
 
     /// <summary>Returns the row that checks a token.</summary>
@@ -67,6 +69,7 @@ public sealed partial class SqlFence
         if (last is not null && last.Provider == provider && last.PoolKeepsMarks == poolKeepsMarks) return last;
         FenceTable table = provider.Fences(_options.Table, IsGroup || sharesSessions, poolKeepsMarks);
         table.Dumps = Dumps.For(provider);
+        table.Options = _options;
         return cache = table;
     }
 }

@@ -141,13 +141,20 @@ public sealed partial class SqlFence
         // This comes before the session's first mark. Until the row has our token, the former leader would end a marked session.
         if (!raiser.HasRaised(row, token)) await raiser.RaiseAsync(row, token, cancellationToken);
         else await row.Table.Storage.RunIfDueAsync(row, token, cancellationToken);
-        while (true)
+        for (bool mayAdd = row.Table.AddsRows; ; mayAdd = false)
         {
-            if (await TryBeginAsync(row, token, isolationLevel, cancellationToken) is { } transaction)
+            try
             {
-                CheckedTransaction.OnBegun(row.Connection, transaction, token);
-                OnAccepted(token);
-                return transaction;
+                if (await TryBeginAsync(row, token, isolationLevel, cancellationToken) is { } transaction)
+                {
+                    CheckedTransaction.OnBegun(row.Connection, transaction, token);
+                    OnAccepted(token);
+                    return transaction;
+                }
+            }
+            catch (FenceException exception) when (mayAdd && exception.Problem == FenceProblem.NotProvisioned)
+            {
+                // The fence was lost after the raise, or the session has chosen another tenant's schema.
             }
 
             // The fence is raised in a transaction of its own. Otherwise two transactions of this leader could each wait

@@ -119,7 +119,7 @@ public sealed partial class SqlFence
     /// <summary>Returns the fence's state. For a group, it has the highest token of any partition.</summary>
     /// <exception cref="FenceException">The fence could not be read.</exception>
     public Task<FenceStatus> GetStatusAsync(DbConnection connection, CancellationToken cancellationToken = default) =>
-        IsGroup ? Rows(connection).GetStatusAsync(cancellationToken) : Row(connection, Scope).ReadAsync(cancellationToken);
+        IsGroup ? Rows(connection).GetStatusAsync(cancellationToken) : Row(connection, Scope).PrepareAndReadAsync(cancellationToken);
 
     /// <summary>
     /// Returns a condition for the WHERE clause of a single statement. The statement then changes nothing if the token

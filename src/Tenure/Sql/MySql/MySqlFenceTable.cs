@@ -93,6 +93,11 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
         {Commit}
         """;
 
+    public override string LimitIdleTime(long seconds) =>
+        $"{KeepSession}, /*! @tenure_wait_timeout */ = @@wait_timeout, wait_timeout = {seconds}";
+
+    public override string RestoreIdleTime => "DO 0; SET wait_timeout = /*! @tenure_wait_timeout */";
+
     /// <remarks>MariaDB 12 has names for the values.</remarks>
     public override string CannotRaise => "(SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))";
 

@@ -16,6 +16,8 @@ internal sealed class MySqlPartitionStatements(string table) : PartitionStatemen
 
     public override string Create => $"INSERT IGNORE INTO {Table} {NewRows}; {MySqlFenceTable.Commit}";
 
+    public override string Add => $"INSERT IGNORE INTO {Table} {NewRowsWithTokens}";
+
     /// <remarks>MariaDB's safe update mode does not accept a key that comes from a join.</remarks>
     public override string Raise => $"""
         /*M! SET STATEMENT sql_safe_updates = 0 FOR */

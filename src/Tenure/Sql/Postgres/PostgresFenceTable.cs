@@ -70,8 +70,11 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
         COMMIT
         """;
 
+    public override string LimitIdleTime(long seconds) =>
+        $"SELECT {RaiseSettings}, set_config('idle_in_transaction_session_timeout', '{seconds}s', true)";
+
     public override string CannotRaise => $"""
-        SELECT current_setting('transaction_read_only') = 'on' OR to_regclass('{Name}') IS NULL
+        SELECT current_setting('transaction_read_only') = 'on' OR NULLIF(to_regclass('{Name}') IS NULL, true)
             OR EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = to_regclass('{Name}'))
         """;
 

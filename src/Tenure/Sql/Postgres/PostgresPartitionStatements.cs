@@ -24,6 +24,8 @@ internal sealed class PostgresPartitionStatements(string table) : PartitionState
         COMMIT
         """;
 
+    public override string Add => $"INSERT INTO {Table} {NewRowsWithTokens} ON CONFLICT DO NOTHING";
+
     /// <remarks>
     /// The rows are locked, so it inserts none. It takes no advisory locks: a few batches at once would fill the server's
     /// lock table.
@@ -53,8 +55,8 @@ internal sealed class PostgresPartitionStatements(string table) : PartitionState
         ), raised AS (
             INSERT INTO {Table} AS fence (scope, format, number, token)
             SELECT scope, {FenceRow.CurrentFormat}, number, token FROM provisioned, {Wanted} WHERE coalesce(
-                (SELECT true FROM {Table} WHERE scope = wanted.scope FOR NO KEY UPDATE SKIP LOCKED),
-                (SELECT false FROM {Table} WHERE scope = wanted.scope), true)
+                (SELECT @trusted OR number > 0 FROM {Table} WHERE scope = wanted.scope FOR NO KEY UPDATE SKIP LOCKED),
+                (SELECT false FROM {Table} WHERE scope = wanted.scope), @trusted)
             ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token
             WHERE fence.number < excluded.number AND {PostgresFenceTable.IsWhole} RETURNING scope, tableoid
         ), members AS (

@@ -106,6 +106,7 @@ internal sealed class PostgresProvider : SqlProvider
         "40001" or "40P01" => SqlErrorKind.Conflict,
         "25P01" or "25P02" or "34000" => SqlErrorKind.NotIntact,
         "25006" => SqlErrorKind.ReadOnly,
+        "3F000" => SqlErrorKind.NoDatabase,
         "42501" => SqlErrorKind.Denied,
         "23505" or "42P07" or "42710" => SqlErrorKind.Duplicate,
         _ => SqlErrorKind.Other,

@@ -8,6 +8,8 @@ internal sealed class SqlitePartitionStatements(string table) : PartitionStateme
 
     public override string Create => $"INSERT OR IGNORE INTO {Table} {NewRows}";
 
+    public override string Add => $"INSERT OR IGNORE INTO {Table} {NewRowsWithTokens}";
+
     /// <remarks>The planner could run an update with a join in the wrong order. The rows exist, so this inserts none.</remarks>
     public override string Raise => $"""
         INSERT INTO {Table} AS fence (scope, format, number, token) SELECT scope, {FenceRow.CurrentFormat}, number, token FROM {Wanted}

@@ -39,7 +39,7 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
     /// <summary>Returns the refusals.</summary>
     public async Task<List<FenceRefusedException>> RunAsync(List<FencingToken> tokens, CancellationToken cancellationToken)
     {
-        FenceStatus own = await rows.Own.ReadAsync(cancellationToken);
+        FenceStatus own = await rows.Own.ReadGroupAsync(cancellationToken);
         await CompareAsync(tokens, own, cancellationToken);
         for (int attempt = 0; _behind.Count > 0; attempt++)
         {
@@ -71,7 +71,16 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
         List<FencingToken> tokens = [.. _behind.Select(row => row.Token)];
         try
         {
-            if (_missing.Count > 0) await rows.CreateAsync(_missing, cancellationToken);
+            bool adds = rows.Own.Table.AddsRows;
+            if (!adds && _missing.Count > 0) await rows.CreateAsync(_missing, cancellationToken);
+            List<FencingToken> first = [.. _behind.Where(row => adds && row.Status.Highest is null).Select(row => row.Token)];
+            if (await rows.Own.TryAddAsync(first, cancellationToken) is [_, ..] refusals)
+            {
+                refusals.ForEach(Refuse);
+                _behind.RemoveAll(row => refusals.Exists(refusal => refusal.Presented == row.Token));
+                return;
+            }
+
             await rows.RaiseAsync(tokens, cancellationToken);
         }
         catch (DbException exception) when (rows.Own.Classify(exception) is SqlErrorKind.Locked or SqlErrorKind.Conflict)

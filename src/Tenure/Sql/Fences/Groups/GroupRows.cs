@@ -22,7 +22,7 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
     public async Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        FenceStatus own = await Own.ReadAsync(cancellationToken);
+        FenceStatus own = await Own.PrepareAndReadAsync(cancellationToken);
         await using DbCommand command = Own.Command(_statements.ReadHighest);
         command.Parameters[0].Value = PrefixOf(group);
         await using DbDataReader row = await command.ExecuteReaderAsync(cancellationToken);
@@ -70,8 +70,8 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
     /// <exception cref="FenceException">The group has no fence.</exception>
     public async Task EnsureRowAsync(FencingToken token, CancellationToken cancellationToken)
     {
-        FenceStatus own = await Own.ReadAsync(cancellationToken);
-        if ((await ReadAsync([token], cancellationToken)).Count == 0) await CreateAsync([token], cancellationToken);
+        FenceStatus own = await Own.ReadGroupAsync(cancellationToken);
+        if (!table.AddsRows && (await ReadAsync([token], cancellationToken)).Count == 0) await CreateAsync([token], cancellationToken);
         if (OtherKindRows.LeaderAfter(token, own) is { } leader) await RowOf(token.Scope).RaiseAsync(leader, cancellationToken);
     }
 

@@ -28,6 +28,9 @@ internal abstract class PartitionStatements(string table)
     /// <summary>Creates the rows that do not exist, without a token. It ends like <see cref="FenceTable.Raise"/>.</summary>
     public abstract string Create { get; }
 
+    /// <summary>Creates the rows that do not exist, with their tokens, and does not commit. Null if they must be provisioned.</summary>
+    public virtual string? Add => null;
+
     /// <summary>
     /// Stores the tokens in all rows that no transaction has locked. It does not wait for a row, so two batches cannot
     /// deadlock. It ends like <see cref="FenceTable.Raise"/>.
@@ -40,6 +43,7 @@ internal abstract class PartitionStatements(string table)
     /// <summary>
     /// Creates or raises the free rows of jobs, with their memberships, if the set <c>@scope</c> has a fence. It commits, and its
     /// second result has those of their scopes that are not <see cref="Marked"/>. Null if each job needs its own raise.
+    /// Unless <c>@trusted</c> is true, it skips the jobs whose rows are missing or empty.
     /// </summary>
     public virtual string? RaiseJobs => null;
 
@@ -50,6 +54,9 @@ internal abstract class PartitionStatements(string table)
 
     /// <summary>The columns and the values of new rows.</summary>
     protected string NewRows => $"(scope, format, number) SELECT scope, {FenceRow.CurrentFormat}, 0 FROM {Wanted}";
+
+    protected string NewRowsWithTokens =>
+        $"(scope, format, number, token) SELECT scope, {FenceRow.CurrentFormat}, number, token FROM {Wanted}";
 
     /// <summary>Sets the value of <c>@batch</c>.</summary>
     public virtual void SetBatch(DbParameter parameter, IEnumerable<FencingToken> tokens) => parameter.Value = Json(tokens);

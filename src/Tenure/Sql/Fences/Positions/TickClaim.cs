@@ -91,7 +91,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             }
 
             // The fence exists, so an earlier version has provisioned it without these tables.
-            if (hasTriedToCreate) throw _positions.Unusable(await _positions.ReadUserAsync(cancellationToken), unusable);
+            if (hasTriedToCreate || row.Table is { AddsRows: true, CreatesTables: false })
+                throw _positions.Unusable(await _positions.ReadUserAsync(cancellationToken), unusable);
             await _positions.TryCreateAsync(cancellationToken);
         }
 
