@@ -1,5 +1,7 @@
 using System.Data.Common;
 using Dapper;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Hosting;
 
 namespace Tenure.EntityFrameworkCore.Tests;
@@ -158,6 +160,56 @@ public abstract class UnprovisionedTests<TDatabase>(TDatabase database) : IClass
             .ShouldContain($"has no table {Table}, and TenureOptions.CreateTables is false: migrate with");
     }
 
+    [SkippableFact]
+    public async Task A_job_a_leader_and_a_tenant_get_their_rows_with_elections_in_the_same_database()
+    {
+        await database.ResetAsync();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddDbContext<Shop>(context => database.Configure(context));
+        builder.Services.AddTenure<Shop>("app")
+            .Configure(options => options.Fence.Table = Table)
+            .ConfigureElections(election => _ = database is PostgresDatabase ? election.UsePostgres<Shop>() : election.UseSql<Shop>())
+            .UseTenants<Shop>((_, _) => Task.FromResult<IEnumerable<string>>(["acme"]))
+            .AddJob<Shop>("job", "@every 1s", (shop, _) => shop.AddOrderAsync("job"))
+            .RunWhileLeader<Shop>("relay", (shop, lost) => WriteAsync(shop, "leader", lost))
+            .RunForEachTenant<Shop>("imports", WriteAsync);
+        using IHost host = builder.Build();
+
+        await host.StartAsync();
+        await Eventually.IsTrueAsync("all have written", async _ => (await database.ReadAsync()).Distinct().Count() == 4);
+        await host.StopAsync();
+
+        IEnumerable<string> empty = await (await OpenAsync()).QueryAsync<string>($"SELECT scope FROM {Table} WHERE number = 0");
+        empty.ShouldBe(["app", "app#job", "imports/"], ignoreOrder: true);
+
+        static async Task WriteAsync(Shop shop, string text, CancellationToken lost)
+        {
+            await shop.AddOrderAsync(text);
+            await Task.Delay(Timeout.Infinite, lost);
+        }
+    }
+
+    [SkippableFact]
+    public async Task A_guard_needs_no_declared_tables_and_accepts_a_new_job()
+    {
+        await database.ResetAsync();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddDbContext<Journal>(ConfigureForGuards);
+        builder.Services.AddTenure<Journal>("journal")
+            .ConfigureElections(election => election.UseInMemory())
+            .RunAtStartup<Journal>("create", (journal, token) => journal.GetService<IRelationalDatabaseCreator>().CreateTablesAsync(token))
+            .AddJob<Journal>("note", "@every 1s", (journal, token) => journal.Add(new Note()).Context.SaveChangesAsync(token));
+        using IHost host = builder.Build();
+        DbConnection connection = await OpenAsync();
+
+        await host.StartAsync();
+        await Eventually.IsTrueAsync("the job has written", async _ => (await connection.QueryAsync("SELECT * FROM notes")).Any());
+        await host.StopAsync();
+
+        await Should.ThrowAsync<DbException>(connection.ExecuteAsync("DELETE FROM notes"));
+        await connection.ExecuteAsync("DROP TABLE notes");
+    }
+
     protected static async Task WorkAsync(IServiceProvider services, Leadership leadership, CancellationToken lost)
     {
         Shop shop = services.GetRequiredService<Shop>();
@@ -165,6 +217,8 @@ public abstract class UnprovisionedTests<TDatabase>(TDatabase database) : IClass
         await shop.AddOrderAsync("work");
         await Task.Delay(Timeout.Infinite, lost);
     }
+
+    protected virtual void ConfigureForGuards(DbContextOptionsBuilder options) => database.Configure(options);
 
     protected SqlFenceOptions Options(int lockSeconds = 60) =>
         new() { Table = Table, AddsRows = true, CreatesTables = true, LockTimeout = TimeSpan.FromSeconds(lockSeconds) };
@@ -208,6 +262,17 @@ public abstract class UnprovisionedTests<TDatabase>(TDatabase database) : IClass
 
     protected async Task<string?[]> TokensAsync(FencingToken token) => [.. await (await OpenAsync())
         .QueryAsync<string?>($"SELECT token FROM {Table} WHERE scope = @scope", new { scope = Uri.EscapeDataString(token.Scope) })];
+
+    private sealed class Journal(DbContextOptions<Journal> options) : TestContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+            modelBuilder.Entity<Note>().ToTable("notes").WrittenOnlyByLeader("journal");
+    }
+
+    private sealed class Note
+    {
+        public Guid Id { get; set; }
+    }
 }
 
 public sealed class SqliteUnprovisionedTests(SqliteDatabase database) : UnprovisionedTests<SqliteDatabase>(database)
