@@ -28,7 +28,6 @@ internal sealed class AtomicHost(Database database) : IAsyncDisposable
         TenureBuilder tenure = builder.Services.AddWorkTester().AddTenure<Shop>($"of-{Name}");
         if (IsAtomic) tenure.AddAtomicJob<Code>(Name, Schedule.Never, (code, _) => job(code));
         else tenure.AddJob<Code>(Name, Schedule.Never, (code, _) => job(code));
-        await using (Shop shop = database.Open()) await shop.Database.CreateFenceAsync($"of-{Name}");
         _host = builder.Build();
         await _host.StartAsync();
     }
