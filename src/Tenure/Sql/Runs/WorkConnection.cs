@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
+using Tenure.Jobs;
 
 namespace Tenure;
 
@@ -42,8 +43,9 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
 
     public static SqlFence FenceOf(WorkScope scope) => scope.Services.Host.GetRequiredKeyedService<SqlFence>(scope.Services.Election);
 
-    /// <summary>Returns the seed or the tick that a scope belongs to.</summary>
-    public static IEffect? EffectOf(WorkScope scope) => scope.Leadership.Token.Hosted?.Features.Find<IEffect>() ?? scope.Call as IEffect;
+    /// <summary>Returns the seed or the tick that a scope belongs to. The scope of a whole leadership serves that of its caller.</summary>
+    public static IEffect? EffectOf(WorkScope scope) =>
+        scope.Leadership.Token.Hosted?.Features.Find<IEffect>() ?? scope.Call as IEffect ?? TickAttempt.Current;
 
     public override void Open()
     {

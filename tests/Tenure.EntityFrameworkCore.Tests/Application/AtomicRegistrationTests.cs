@@ -1,0 +1,149 @@
+using System.Data.Common;
+using Dapper;
+using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Hosting;
+using static Tenure.EntityFrameworkCore.Tests.AtomicHost;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+/// <summary>Atomic runs in hosts without EF Core, in seeds, and with several databases.</summary>
+public sealed class AtomicRegistrationTests : IDisposable
+{
+    private const string Insert = "INSERT INTO orders (text) VALUES (@text)";
+
+    private readonly TempFolder _folder = new(inMemory: true);
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData(true, false, "job,saw 1")]
+    [InlineData(true, true, "")]
+    [InlineData(false, true, "job,saw 1")]
+    public async Task Dapper_needs_no_context(bool isAtomic, bool fails, string rows)
+    {
+        await CreateAsync("shop");
+        using IHost host = await StartAsync(services =>
+        {
+            TenureBuilder tenure = services.AddSingleton(SqliteFactory.Instance.CreateDataSource(Connection("shop"))).AddTenure("shop");
+            services.AddSingleton<ConnectionFactory>();
+            tenure.ConfigureElections(election => election.CreatePerLeadership<ConnectionFactory>());
+            if (isAtomic) tenure.AddAtomicJob<Code>("job", Schedule.Never, RunAsync);
+            else tenure.AddJob<Code>("job", Schedule.Never, RunAsync);
+        });
+
+        Exception? failure = await Record.ExceptionAsync(() => host.Services.GetRequiredService<WorkTester>().RunJobAsync("job"));
+
+        (failure?.GetType()).ShouldBe(fails ? typeof(FormatException) : null, failure?.ToString());
+        (await ReadAsync("shop")).ShouldBe(rows);
+
+        async Task RunAsync(Code job, CancellationToken token)
+        {
+            await using (DbConnection connection = await job.Services.GetRequiredService<ConnectionFactory>().OpenAsync(token))
+                await connection.ExecuteAsync(Insert, new { text = "job" });
+            await job.PublishAsync(handler => handler.Connection.ExecuteAsync(
+                "INSERT INTO orders (text) SELECT 'saw ' || count(*) FROM orders"));
+            if (fails) throw new FormatException();
+        }
+    }
+
+    [Fact]
+    public async Task A_seed_with_handlers_has_one_whole_effect()
+    {
+        await CreateAsync("shop");
+
+        await Should.ThrowAsync<StartupStepException>(StartAsync(services => AddSeed(services, fails: true)));
+        (await ReadAsync("shop")).ShouldBe("");
+        for (int start = 0; start < 2; start++) (await StartAsync(services => AddSeed(services, fails: false))).Dispose();
+
+        (await ReadAsync("shop")).ShouldBe("own transaction,saw 1,unsaved");
+
+        void AddSeed(IServiceCollection services, bool fails) =>
+            AddTenants(services).SeedAtStartup<Code>("seed", "1", (seed, token) => SeedAsync(seed, fails, token));
+
+        static async Task SeedAsync(Code seed, bool fails, CancellationToken token)
+        {
+            await seed.Shop.Database.BeginTransactionAsync(token);
+            await seed.Shop.AddOrderAsync("own transaction");
+            await seed.Shop.Database.CommitTransactionAsync(token);
+            await seed.PublishAsync(handler => handler.Shop.AddOrderAsync($"saw {handler.Shop.Orders.Count()}"));
+            seed.Shop.Add(new Order { Text = "unsaved" });
+            if (fails) throw new FormatException();
+        }
+    }
+
+    [Theory]
+    [InlineData("reads", "copy of 0")]
+    [InlineData("context", "")]
+    [InlineData("Dapper", "")]
+    public async Task A_tenants_job_commits_in_its_own_database_and_only_reads_another(string way, string rows)
+    {
+        await CreateAsync("shop", "north");
+        using IHost host = await StartAsync(services => AddTenants(services).AddAtomicTenantJob<Code>(
+            "job", Schedule.Never, (job, _, token) => job.PublishAsync(async other =>
+            {
+                int count = await other.Shop.Orders.CountAsync(token) + await other.Connection.ExecuteScalarAsync<int>("SELECT 0");
+                await job.Shop.AddOrderAsync($"copy of {count}");
+                if (way == "context") await Record.ExceptionAsync(() => other.Shop.AddOrderAsync("other"));
+                if (way == "Dapper") await Record.ExceptionAsync(() => other.Connection.ExecuteAsync(Insert, new { text = "other" }));
+            })));
+
+        Exception? failure = await Record.ExceptionAsync(() => host.Services.GetRequiredService<WorkTester>().RunJobAsync("job", "north"));
+
+        (failure?.Message.Contains("has another database", StringComparison.Ordinal))
+            .ShouldBe(way == "reads" ? null : true, failure?.ToString());
+        (await ReadAsync("north")).ShouldBe(rows);
+        (await ReadAsync("shop")).ShouldBe("");
+    }
+
+    private static async Task<IHost> StartAsync(Action<IServiceCollection> register)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        register(builder.Services.AddWorkTester());
+        IHost host = builder.Build();
+        try
+        {
+            await host.StartAsync();
+            return host;
+        }
+        catch
+        {
+            host.Dispose();
+            throw;
+        }
+    }
+
+    private TenureBuilder AddTenants(IServiceCollection services) => services.AddScoped<CurrentTenant>()
+        .AddDbContext<Shop>((scope, options) =>
+            TestContext.AllowMany(options).UseSqlite(Connection(scope.GetRequiredService<CurrentTenant>().Id)))
+        .AddTenure<Shop>("shop")
+        .UseTenants<CurrentTenant>(
+            (_, _) => Task.FromResult<IEnumerable<string>>(["north"]),
+            (scope, tenant) => scope.GetRequiredService<CurrentTenant>().Id = tenant);
+
+    private string Connection(string database) => $"Data Source={_folder[$"{database}.db"]};Pooling=false";
+
+    private async Task CreateAsync(params string[] databases)
+    {
+        foreach (string database in databases)
+        {
+            await using SqliteConnection connection = new(Connection(database));
+            await connection.ExecuteAsync("CREATE TABLE orders (id INTEGER PRIMARY KEY, text TEXT NOT NULL)");
+        }
+    }
+
+    private async Task<string> ReadAsync(string database)
+    {
+        await using SqliteConnection connection = new(Connection(database));
+        return string.Join(',', await connection.QueryAsync<string>("SELECT text FROM orders ORDER BY id"));
+    }
+
+    private sealed class ConnectionFactory(DbDataSource source)
+    {
+        public ValueTask<DbConnection> OpenAsync(CancellationToken cancellationToken) => source.OpenConnectionAsync(cancellationToken);
+    }
+
+    private sealed class CurrentTenant
+    {
+        public string Id { get; set; } = "shop";
+    }
+}
