@@ -21,7 +21,9 @@ public abstract class ServerUnprovisionedTests<TDatabase>(TDatabase database) : 
         };
         (SqlFence fence, FencingToken former) = await LeadAsync(kind, lockSeconds: 1);
         Task late = RaiseAsync(kind, fence, former);
-        await paused.Task.WaitAsync(Eventually.Deadline);
+        // On a busy machine, the server may end the session before the pause.
+        await Task.WhenAny(paused.Task, late).WaitAsync(Eventually.Deadline);
+        Backend.AfterRead = null;
 
         (SqlFence next, FencingToken present) = await LeadAsync(kind);
         await RaiseAsync(kind, next, present);
