@@ -3,7 +3,7 @@ using Tenure.Application;
 
 namespace Tenure.Postgres;
 
-/// <summary>Gives <c>AddTenure</c> the elections of <c>UsePostgres</c>. <see cref="DefaultBackend"/> finds this class by its name.</summary>
+/// <summary>Gives <c>AddTenure</c> the elections of <c>UsePostgres</c>. <see cref="DefaultBackend"/> finds it by its name.</summary>
 internal sealed class PostgresDefaultBackend : DefaultBackend
 {
     protected override BackendFactory On(DbDataSource source, bool createsTables) =>

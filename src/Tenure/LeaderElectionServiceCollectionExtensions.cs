@@ -149,9 +149,9 @@ public static class LeaderElectionServiceCollectionExtensions
     private static TService Single<TService>(IServiceProvider provider, IServiceCollection services)
         where TService : class
     {
-        // A job set has no leader of its own, so it does not make an election ambiguous.
+        // A job set or an application has no leader of its own, so it does not make an election ambiguous.
         string[] all = services.ElectionNames();
-        string[] names = [.. all.Where(each => Registry.Of(provider).Find(each)?.Workload is not JobSetWorkload)];
+        string[] names = [.. all.Where(each => Registry.Of(provider).Find(each) is not ({ Workload: JobSetWorkload } or { IsIdle: true }))];
         if (names is []) names = all;
         return names is [var name]
             ? provider.GetRequiredKeyedService<TService>(name)

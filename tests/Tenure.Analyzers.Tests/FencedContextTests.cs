@@ -91,6 +91,37 @@ public sealed class FencedContextTests
         return test.RunAsync();
     }
 
+    [Fact]
+    public Task AddTenure_fences_the_contexts_and_the_connections_of_the_container() =>
+        Test(OutputKind.ConsoleApplication, Main, Model, """
+        static class Setup
+        {
+            static void Add(IServiceCollection services) => services.AddTenure<Shop>("shop")
+                .MigrateAtStartup()
+                .RunWhileLeader<Relay>("outbox")
+                .RunWhileLeader<Shop>("once", (shop, token) => shop.SaveChangesAsync(token))
+                .AddJob<Shop>("plain", "@daily", (shop, tick, token) => shop.Orders.ExecuteDeleteAsync(token))
+                .AddAtomicJob<Shop>("atomic", "@daily", (shop, token) => shop.Orders.ExecuteDeleteAsync(token))
+                .RunForEachTenant<Shop>("imports", (shop, tenant, token) => shop.SaveChangesAsync(token))
+                .AddFilter((run, next) => next())
+                .ConfigureElections(election => election.UseInMemory());
+        }
+
+        class Relay(Archive archive, System.Data.IDbConnection connection, System.Data.Common.DbDataSource source)
+            : Microsoft.Extensions.Hosting.BackgroundService
+        {
+            protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+            {
+                await archive.SaveChangesAsync(stoppingToken);
+                await connection.ExecuteAsync("DELETE FROM orders");
+                await using var command = source.CreateCommand("DELETE FROM orders");
+                await command.ExecuteNonQueryAsync(stoppingToken);
+                using System.Data.Common.DbConnection own = new Microsoft.Data.Sqlite.SqliteConnection();
+                await [|own.ExecuteAsync("DELETE FROM orders")|];
+            }
+        }
+        """).RunAsync();
+
     private static string Worker(string statements) => $$"""
         class Worker(Shop shop, Archive archive, System.Data.Common.DbConnection other) : ILeaderWork
         {

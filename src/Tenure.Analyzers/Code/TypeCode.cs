@@ -32,7 +32,7 @@ internal sealed class TypeCode
     /// </summary>
     public bool HasToken(IOperation call)
     {
-        if (Contexts.IsRegistered(call, this) || TokensAt(call).Include(call)) return true;
+        if (Contexts.IsRegistered(call, this) || UsesFencedConnection(call) || TokensAt(call).Include(call)) return true;
         IOperation? function = null;
         foreach (IOperation outer in call.Ancestors())
         {
@@ -41,6 +41,18 @@ internal sealed class TypeCode
         }
 
         return false;
+    }
+
+    /// <summary>The container's connections have the types of the framework. Those of a driver are not fenced.</summary>
+    private bool UsesFencedConnection(IOperation write)
+    {
+        return Registrations.FencesConnectionsOf(Bodies.First().Owner.ContainingType)
+            && WriteKind.Of(write) is SqlWrites && !Contexts.Own(((IInvocationOperation)write).TargetMethod)
+            && !new Dependents(Flows, IsOfDriver, withParts: true).Include(write);
+
+        static bool IsOfDriver(IOperation part) =>
+            (part.Type.IsA("System.Data", "IDbConnection") || part.Type.IsA("System.Data.Common", "DbDataSource"))
+            && part.Type!.ContainingNamespace.ToDisplayString() is not ("System.Data" or "System.Data.Common");
     }
 
     /// <summary>A database's transaction fences only what is sent on its connection.</summary>

@@ -9,8 +9,10 @@ internal sealed class Registrations
 {
     private const string Package = "Tenure.EntityFrameworkCore";
     private const string RunService = "RunWhileLeader", FenceContext = "FenceDbContext", FenceDatabase = "FenceDatabase";
+    private const string AddTenure = "AddTenure";
 
     private readonly HashSet<ITypeSymbol> _services = new(SymbolEqualityComparer.Default);
+    private readonly HashSet<ITypeSymbol> _servicesOfApplications = new(SymbolEqualityComparer.Default);
     private readonly List<ITypeSymbol> _contexts = [];
     private readonly bool _mayBeFencedElsewhere;
 
@@ -24,11 +26,12 @@ internal sealed class Registrations
         {
             IMethodSymbol method = call.TargetMethod;
             registersContext |= method.Name == FenceContext;
-            _fencesDatabase |= method.Name == FenceDatabase;
+            _fencesDatabase |= method is { Name: FenceDatabase } or { Name: AddTenure, IsGenericMethod: true };
             ITypeSymbol? type = Contexts.RunsTransaction(method)
                 ? Contexts.Of(call)?.Type // A fenced transaction throws unless its context is registered.
                 : method.TypeArguments.FirstOrDefault();
             if (type is null) continue;
+            if (method.ContainingType.Is("Tenure", "TenureBuilder")) _servicesOfApplications.Add(type.OriginalDefinition);
             if (method.Name == RunService) _services.Add(type.OriginalDefinition);
             else _contexts.Add(type);
         }
@@ -44,6 +47,9 @@ internal sealed class Registrations
 
     public bool RunsWhileLeader(INamedTypeSymbol type) => type.IsHostedService() && _services.Contains(type.OriginalDefinition);
 
+    /// <summary>Whether <c>AddTenure</c> runs the type, so that the container gives it fenced connections.</summary>
+    public bool FencesConnectionsOf(INamedTypeSymbol type) => _servicesOfApplications.Contains(type.OriginalDefinition);
+
     /// <param name="context">The declared type of a context; null if the code does not show it.</param>
     public bool Fences(ITypeSymbol? context) =>
         _mayBeFencedElsewhere || _fencesDatabase || _contexts.Any(
@@ -57,7 +63,7 @@ internal sealed class Registrations
     {
         InvocationExpressionSyntax[] calls = [.. tree.GetRoot().DescendantNodes().OfType<InvocationExpressionSyntax>().Where(call =>
             call.Expression is MemberAccessExpressionSyntax { Name.Identifier.ValueText: var name }
-            && (name is RunService or FenceContext or FenceDatabase || Contexts.IsTransactionName(name)))];
+            && (name is RunService or FenceContext or FenceDatabase or AddTenure || Contexts.IsTransactionName(name)))];
         if (calls.Length == 0) return [];
 #pragma warning disable RS1030 // The alternative is to report at the end of the compilation, which editors do not show while one types.
         SemanticModel model = compilation.GetSemanticModel(tree);

@@ -51,7 +51,8 @@ internal sealed class ApplicationView
         Task<GroupRow[]> groups = Task.WhenAll(
             _hosted.Where(hosted => hosted.Registration.HasPartitions).Select(hosted => ReadGroupAsync(hosted, query, failures.Enqueue)));
         Task<ElectionRow[]> elections = Task.WhenAll(
-            _hosted.Where(hosted => !hosted.Registration.HasManyElections).Select(hosted => ReadElectionAsync(hosted, failures.Enqueue)));
+            _hosted.Where(hosted => hosted.Registration is { HasManyElections: false, IsIdle: false })
+                .Select(hosted => ReadElectionAsync(hosted, failures.Enqueue)));
         await Task.WhenAll(jobs, formerJobs, groups, elections);
 
         IEnumerable<ProblemRow> problems = failures

@@ -12,7 +12,7 @@ public static class EntityFrameworkTenureExtensions
     /// Adds the elections, the fences, their tables and the diagnostics of an application, in the database of a context. All
     /// contexts of that database are fenced. Each module can call this with the same name and its own context, in any order.
     /// </summary>
-    /// <typeparam name="TContext">A context that is registered with <c>AddDbContext</c> or its relatives, before or after this call.</typeparam>
+    /// <typeparam name="TContext">A context of <c>AddDbContext</c> or its relatives, which may follow this call.</typeparam>
     /// <param name="services">The host's services.</param>
     /// <param name="name">Identifies the application in its database. All replicas need the same name.</param>
     /// <exception cref="ArgumentException">The name is not valid, or is that of another election.</exception>
@@ -54,7 +54,7 @@ public static class EntityFrameworkTenureExtensions
             return (earlier.Name, earlier.Version, earlier.WaitTimeout) == (step.Name, step.Version, step.WaitTimeout)
                 ? builder
                 : throw new InvalidOperationException(
-                    $"Two calls of MigrateAtStartup for '{step.Owner}' differ in their name or options: make them the same, or remove one.");
+                    $"{builder.Application} has calls of MigrateAtStartup with different options: keep one, which serves all modules.");
         }
 
         builder.Application.Own.Add(step);

@@ -9,7 +9,7 @@ using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>The step of <c>MigrateAtStartup</c>. It reads the application's contexts when it runs, because later modules add some.</summary>
+/// <summary>The step of <c>MigrateAtStartup</c>. It reads the contexts when it runs, because later modules add some.</summary>
 internal sealed class MigrationStep(HostedApplication application, string name, StartupStepOptions options)
     : UnfencedStep(application.Name, name, options.Version, options.WaitTimeout, (scope, lost) => RunAsync(application, scope, lost))
 {
@@ -28,9 +28,9 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
             {
                 if (type is not null) await CreateDatabaseAsync(CreatorOf(Resolve(scope.ServiceProvider, type)), cancellationToken);
             }
-            catch (Exception exception) when ((exception as DbException ?? exception.InnerException) is DbException { IsTransient: true } away)
+            catch (Exception error) when ((error as DbException ?? error.InnerException) is DbException { IsTransient: true } away)
             {
-                throw new LeaderElectionException(OneLine.Of(away.Message), isTransient: true, exception);
+                throw new LeaderElectionException(OneLine.Of(away.Message), isTransient: true, error);
             }
         }
 
@@ -63,12 +63,14 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
         if (contexts.Types.Except(shared).ToArray() is not [_, ..] ofTenants) return;
         Tenants tenants = application.Tenants ?? throw new InvalidOperationException(
             $"{ofTenants[0].Name} has no database: give it a connection string, or call UseTenants if each tenant has its own.");
-        foreach (string tenant in await tenants.ListAsync(scope, lost))
+        foreach (string tenant in await SourceScope.ReadAsync(HostedElection.Find(scope, application.Name)!, ListAsync, lost))
         {
             await using AsyncServiceScope ofTenant = scope.CreateAsyncScope();
             tenants.Enter?.Invoke(ofTenant.ServiceProvider, tenant);
             foreach (Type type in ofTenants) await MigrateAsync(Resolve(ofTenant.ServiceProvider, type), lost);
         }
+
+        async Task<string[]> ListAsync(IServiceProvider services, CancellationToken token) => [.. await tenants.ListAsync(services, token)];
     }
 
     private static async Task MigrateAsync(DbContext context, CancellationToken lost)
@@ -89,7 +91,8 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
     private static async Task CreateMissingTablesAsync(DbContext context, CancellationToken lost)
     {
         ISqlGenerationHelper sql = context.GetService<ISqlGenerationHelper>();
-        ITable[] tables = [.. context.GetService<IDesignTimeModel>().Model.GetRelationalModel().Tables.Where(t => !t.IsExcludedFromMigrations)];
+        IRelationalModel model = context.GetService<IDesignTimeModel>().Model.GetRelationalModel();
+        ITable[] tables = [.. model.Tables.Where(table => !table.IsExcludedFromMigrations)];
         List<string> missing = [];
         foreach (ITable table in tables)
         {

@@ -31,20 +31,22 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         .. from type in Types let database = FencedContexts.Locate(scope, type) where database is not null select (type, database),
     ];
 
-    public override bool IsInMemory(IServiceProvider host) => DefaultIn(host).Database is { IsRelational: false };
+    public override DbDataSource SourceIn(IServiceProvider host) => _databases[DefaultIn(host).Context].SourceIn(host);
 
-    public override DbDataSource SourceIn(IServiceProvider host)
+    public override DbDataSource? SourceOfElections(IServiceProvider host)
     {
-        (Type context, FencedContexts.Location? database) = DefaultIn(host);
-        try
-        {
-            return _databases[context].SourceIn(host);
-        }
-        catch (UnknownClientException unknown) when (database is null && application.Tenants is not null)
+        DefaultContext found = DefaultIn(host);
+        if (found.Database is null && application.Tenants is not null)
         {
             throw new UnknownClientException(
-                $"{unknown.Message} If it needs a tenant, also name a context that needs none, with AddTenure<TCatalog>(\"{application.Name}\").");
+                $"{application} finds no database of {found.Context.Name} for its elections: if only the tenants have one, "
+                + "also call AddTenure with a context that needs no tenant.");
         }
+
+        if (found.Database is { IsRelational: false }) return null;
+        return found.SearchPaths <= 1 ? SourceIn(host) : throw new UnknownClientException(
+            $"{application} names contexts with different search paths: choose the one for the elections with "
+            + $"ConfigureElections(election => election.UsePostgres<{found.Context.Name}>()).");
     }
 
     /// <summary>Each context is checked, and one fence stands for all.</summary>
@@ -87,14 +89,21 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     {
         // A test may have moved only some contexts to memory.
         var located = InScope(host, Locate).OrderBy(each => !each.Database.IsRelational).ToArray();
-        if (located is not [var first, ..]) return new(Types.First(), Database: null);
-        return located.FirstOrDefault(each => each.Database.IsRelational && each.Database != first.Database).Context is { } other
-            ? throw new UnknownClientException(
-                $"AddTenure(\"{application.Name}\") names {first.Context.Name} and {other.Name}, which connect to different databases: "
-                + "give both the same server and database, or give each database an application with a name of its own.")
-            : new(first.Context, first.Database);
+        if (located is not [var first, ..]) return new(Types.First(), Database: null, SearchPaths: 0);
+        located = [.. located.Where(each => each.Database.IsRelational)];
+        if (located.FirstOrDefault(each => each.Database != first.Database).Context is not { } other)
+            return new(first.Context, first.Database, located.Select(each => SearchPathOf(each.Context)).Distinct().Count());
+        throw new UnknownClientException(
+            $"{application} names {first.Context.Name} and {other.Name}, which connect to different databases: "
+            + "give both the same server and database, or give each database an application with a name of its own.");
+
+        object? SearchPathOf(Type context)
+        {
+            DbConnectionStringBuilder settings = new() { ConnectionString = _databases[context].SourceIn(host).ConnectionString };
+            return settings.TryGetValue("Search Path", out object? path) || settings.TryGetValue("SearchPath", out path) ? path : null;
+        }
     }
 
     /// <summary>The context with the elections and the host's fence. Its database is null if all contexts need a tenant.</summary>
-    private sealed record DefaultContext(Type Context, FencedContexts.Location? Database);
+    private sealed record DefaultContext(Type Context, FencedContexts.Location? Database, int SearchPaths);
 }

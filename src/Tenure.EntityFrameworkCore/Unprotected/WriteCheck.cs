@@ -59,10 +59,12 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
 
     private static void ReportUnfenced(string name, WorkServices host, FencingToken token, TickAttempt? attempt)
     {
+        string fix = host.IsOfApplication
+            ? "AddTenure fences it if its connection string names the same server and database, with the same spelling. "
+            : $"add FenceDbContext<{name}>(). FenceDatabase covers it only if the connection strings spell the server alike. "
+                + (attempt is null ? "" : "To write once for each tick, it must also join the transaction of ExecuteOnceAsync. ");
         string problem = $"its work writes with an instance of {name} that is not fenced, so a former leader's write can "
-            + $"land. Get it from AddDbContext, and add FenceDbContext<{name}>(). FenceDatabase covers it only if the "
-            + "connection strings spell the server alike. "
-            + (attempt is null ? "" : "To write once for each tick, it must also join the transaction of ExecuteOnceAsync. ")
+            + $"land. Get it from AddDbContext, and {fix}"
             + "If the write needs no fence, use ExecuteUnfencedAsync";
         Exception? refusal = host.Unprotected.Report(SubjectOf(name), problem);
         attempt?.OnReportedWrite(refusal);

@@ -15,8 +15,8 @@ internal class ApplicationDatabase(string application)
             "AddTenure found no DbDataSource in the container. Register one, for example with AddNpgsqlDataSource or "
             + "AddMySqlDataSource, or name a DbContext with AddTenure<TContext>"));
 
-    /// <summary>Whether a test has replaced the database with one that has no connections.</summary>
-    public virtual bool IsInMemory(IServiceProvider host) => false;
+    /// <summary>Returns the database of the default backend; null if a test has replaced it with one without connections.</summary>
+    public virtual DbDataSource? SourceOfElections(IServiceProvider host) => SourceIn(host);
 
     /// <summary>Returns what the host checks and raises.</summary>
     public virtual IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>

@@ -14,8 +14,7 @@ internal abstract class DefaultBackend
     /// <exception cref="UnknownClientException">The host has no such database, or lacks its package.</exception>
     public static BackendFactory Choose(IServiceProvider host, HostedApplication application)
     {
-        if (application.Database.IsInMemory(host)) return InMemory(host);
-        DbDataSource source = application.Database.SourceIn(host);
+        if (application.Database.SourceOfElections(host) is not { } source) return InMemory(host);
         using DbConnection connection = source.CreateConnection();
         SqlProvider provider = application.Options.Fence.Dialect is { } dialect
             ? SqlProviders.Of(dialect)
@@ -23,13 +22,15 @@ internal abstract class DefaultBackend
         if (provider.Dialect == SqlDialect.PostgreSql)
         {
             Type type = Type.GetType(OfPostgres) ?? throw new UnknownClientException(
-                $"AddTenure(\"{application.Name}\") has a PostgreSQL database, so add the package Tenure.Postgres to the application.");
+                $"{application} has a PostgreSQL database, so add the package Tenure.Postgres to the application.");
             DefaultBackend postgres = (DefaultBackend)Activator.CreateInstance(type)!;
             return ApplicationClients.Find(host, application.Name, _ => postgres.On(source, application.Options.CreateTables));
         }
 
         if (provider.ForElections(source) is not { } forElections) return InMemory(host);
-        SqlElectionOptions sql = new() { Dialect = provider.Dialect, CreateTable = application.Options.CreateTables || forElections != source };
+        // No script of the application reaches a file of Tenure's own.
+        bool createsTable = application.Options.CreateTables || forElections != source;
+        SqlElectionOptions sql = new() { Dialect = provider.Dialect, CreateTable = createsTable };
         return context => sql.Connect(context, ReservedConnection.Of(forElections));
     }
 

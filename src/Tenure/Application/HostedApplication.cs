@@ -11,10 +11,9 @@ namespace Tenure.Application;
 /// </summary>
 internal sealed class HostedApplication
 {
-    private const int DefaultAttempts = 3;
-
     private readonly OrderedDictionary<string, LeaderElectionBuilder> _elections = [];
     private readonly List<Action<LeaderElectionBuilder>> _setups = [];
+    private readonly Dictionary<string, string> _uses = [];
 
     private HostedApplication(IServiceCollection services, string name)
     {
@@ -22,7 +21,7 @@ internal sealed class HostedApplication
         Name = name;
         Database = new(name);
         Own = Election(name);
-        services.AddKeyedSingleton(name, (host, _) => DefaultBackend.Choose(host, this));
+        services.AddKeyedSingleton(name, (host, _) => DefaultBackend.Choose(host, Checked(host)));
         GuardRefusals.Watch();
     }
 
@@ -37,13 +36,11 @@ internal sealed class HostedApplication
     /// <summary>Null until a module calls <c>UseTenants</c>.</summary>
     public Tenants? Tenants { get; set; }
 
+    /// <summary>The name of a job or a work that needs <see cref="Tenants"/>, if there is one.</summary>
+    public string? TenantWork { get; set; }
+
     /// <summary>The registration with the application's name. It owns the steps and the jobs.</summary>
     public LeaderElectionBuilder Own { get; }
-
-    /// <summary>The same as a job set. It becomes one only with the first job, so that it can be a leader instead.</summary>
-    public LeaderElectionBuilder Jobs => Own.Registration.Workload is JobSetWorkload
-        ? Own
-        : Own.RunJobs(configure: null).ConfigureDefaults(job => job.Attempts = DefaultAttempts);
 
     public static HostedApplication In(IServiceCollection services, string name)
     {
@@ -53,13 +50,54 @@ internal sealed class HostedApplication
         if (found is not null) return found;
         HostedApplication created = new(services, name);
         services.AddSingleton(created).AddTenureDiagnostics();
+        services.TryAddTransient(SqlLeaderElectionBuilderExtensions.Resolve);
         services.TryAddTransient(
             provider => (provider.GetService<DbDataSource>() ?? created.Database.SourceIn(provider)).CreateConnection());
         return created;
     }
 
-    /// <summary>Returns the election or the group with this name, and adds it if it is new.</summary>
-    public LeaderElectionBuilder Election(string name)
+    /// <summary>Begins a sentence about this application.</summary>
+    public override string ToString() => $"AddTenure(\"{Name}\")";
+
+    /// <summary>The application becomes a job set only with its first job, so that it can be a leader instead.</summary>
+    public void Add(JobRegistration job)
+    {
+        Claim(Name, "the application with its jobs", isShared: true);
+        Claim(job.Name, "a job", isShared: false);
+        if (Own.Registration.Workload is null) Own.RunJobs(Configure, Options.Jobs);
+        JobSetBuilderExtensions.Register(Own, job.Name, job);
+
+        void Configure(JobSetOptions set)
+        {
+            set.ToleratesFailedJobs = !Options.FailedJobsDegradeHealth;
+            Options.JobSet?.Invoke(set);
+        }
+    }
+
+    /// <summary>Returns the election or the group for a kind of work, and adds it if it is new.</summary>
+    public LeaderElectionBuilder Election(string name, string use, bool isShared)
+    {
+        Claim(name, use, isShared);
+        return Election(name);
+    }
+
+    /// <summary>Applies to the present elections, and to those that are added later.</summary>
+    public void ForEachElection(Action<LeaderElectionBuilder> setup)
+    {
+        _setups.Add(setup);
+        foreach (LeaderElectionBuilder election in _elections.Values) setup(election);
+    }
+
+    private void Claim(string name, string use, bool isShared)
+    {
+        FencingToken.ThrowIfNotName(name, nameof(name));
+        if (_uses.TryAdd(name, use) || (isShared && _uses[name] == use)) return;
+        string[] uses = [use, _uses[name]];
+        string both = use == uses[1] ? $"{use} twice" : string.Join(" and for ", uses.Order(StringComparer.Ordinal));
+        throw new InvalidOperationException($"{this} uses the name '{name}' for {both}: give one of them another name.");
+    }
+
+    private LeaderElectionBuilder Election(string name)
     {
         if (_elections.TryGetValue(name, out LeaderElectionBuilder? election)) return election;
         _elections[name] = election = Services.AddLeaderElection(name)
@@ -69,16 +107,21 @@ internal sealed class HostedApplication
             ? SqlFence.ForGroup(name, Options.Fence)
             : new(name, Options.Fence) { ServesJobs = election.Registration.Workload is JobSetWorkload });
         Services.AddSingleton(host => host.GetRequiredKeyedService<SqlFence>(name).Dumps);
-        election.WithFence(host => Database.CreateFence(host, host.GetRequiredKeyedService<SqlFence>(name), Options.Fence));
-        election.ExtendBinding(contexts => new ConnectionBinding(contexts));
+        election.WithFence(host => Checked(host).Database.CreateFence(host, host.GetRequiredKeyedService<SqlFence>(name), Options.Fence));
+        election.JoinApplication(contexts => new ConnectionBinding(contexts));
         foreach (Action<LeaderElectionBuilder> setup in _setups) setup(election);
         return election;
     }
 
-    /// <summary>Applies to the present elections, and to those that are added later.</summary>
-    public void ForEachElection(Action<LeaderElectionBuilder> setup)
+    /// <summary>Checks what only all modules together can show. A test host may override an option of the application.</summary>
+    /// <exception cref="BrokenOptionsException">The modules disagree, or one lacks what another should have added.</exception>
+    private HostedApplication Checked(IServiceProvider host)
     {
-        _setups.Add(setup);
-        foreach (LeaderElectionBuilder election in _elections.Values) setup(election);
+        string? problem = Tenants?.Problem(host);
+        if (Tenants is null && TenantWork is not null)
+            problem = $"'{TenantWork}' runs for each tenant, so list the tenants with UseTenants in one module.";
+        if (Options.IsContradictory && host.GetService<BackendOverride>() is null)
+            problem = $"{nameof(Options.CreateTables)} is set to both true and false, so set it in one module only.";
+        return problem is null ? this : throw new BrokenOptionsException(Name, typeof(TenureOptions), [$"{this}: {problem}"]);
     }
 }

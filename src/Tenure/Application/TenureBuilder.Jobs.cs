@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Microsoft.Extensions.DependencyInjection;
 using Tenure.Jobs;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
@@ -14,7 +13,7 @@ public sealed partial class TenureBuilder
     /// </summary>
     /// <typeparam name="T">The class of the job. Each attempt gets a new object, in its own scope.</typeparam>
     /// <param name="name">Identifies the job in the database.</param>
-    /// <param name="schedule">A cron expression such as <c>30 2 * * *</c>, in UTC by default, or an interval such as <c>@every 10s</c>.</param>
+    /// <param name="schedule">A cron expression such as <c>30 2 * * *</c>, in UTC by default, or an interval: <c>@every 10s</c>.</param>
     /// <param name="run">Calls the job.</param>
     /// <param name="configure">Sets the time zone, the timeout and other options. A tick has three attempts by default.</param>
     public TenureBuilder AddJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
@@ -30,7 +29,7 @@ public sealed partial class TenureBuilder
     /// Adds a job with exactly one whole effect for each tick, such as billing. It runs in one transaction, which all of its scopes
     /// join. Tenure saves its contexts and commits when it returns. Mail and other effects outside the database can still repeat.
     /// </summary>
-    /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})" path="/*[not(self::summary)]"/>
+    /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})"/>
     public TenureBuilder AddAtomicJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
         string name, string schedule, Func<T, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
         where T : class => AddAtomicJob(name, schedule, IgnoringTick(run), configure);
@@ -65,7 +64,7 @@ public sealed partial class TenureBuilder
 
     private TenureBuilder Add(JobRegistration job, bool perTenant)
     {
-        JobSetBuilderExtensions.Register(Application.Jobs, job.Name, perTenant ? ForEachTenant(job) : job);
+        Application.Add(perTenant ? ForEachTenant(job) : job);
         return this;
     }
 }

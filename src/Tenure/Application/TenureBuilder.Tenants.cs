@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
-using Microsoft.Extensions.DependencyInjection;
+using System.Runtime.CompilerServices;
 using Tenure.Application;
+using Tenure.Groups;
 using Tenure.Jobs;
+using Tenure.Protocols.Groups;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Tenure;
@@ -9,21 +11,33 @@ namespace Tenure;
 // Jobs and work for each tenant.
 public sealed partial class TenureBuilder
 {
-    /// <summary>Names the application's tenants, for its tenants' jobs and work. Each replica reads the list every ten seconds.</summary>
+    /// <summary>Lists the tenants for the application's jobs and work. Each replica reads the list every ten seconds.</summary>
     /// <typeparam name="T">The class that knows the tenants. Each read gets a new object, in its own scope.</typeparam>
     /// <param name="list">Returns the ids of all tenants.</param>
-    /// <param name="enter">Makes a tenant the current one in the scope of its work, before the work's class and contexts are created.</param>
+    /// <param name="enter">Makes a tenant the current one in the scope of its work, before its class and contexts are created.</param>
+    /// <exception cref="InvalidOperationException">Another module has called this.</exception>
+    [OverloadResolutionPriority(1)] // An async lambda fits several overloads.
     public TenureBuilder UseTenants<[DynamicallyAccessedMembers(PublicConstructors)] T>(
         Func<T, CancellationToken, Task<IEnumerable<string>>> list, Action<IServiceProvider, string>? enter = null)
-        where T : class
-    {
-        ArgumentNullException.ThrowIfNull(list);
-        Application.Tenants = new Tenants((services, token) => list(WorkActivator.Get<T>(services), token), enter);
-        return this;
-    }
+        where T : class => SetTenants(list, enter);
+
+    /// <inheritdoc cref="UseTenants{T}(Func{T, CancellationToken, Task{IEnumerable{string}}}, Action{IServiceProvider, string})"/>
+    public TenureBuilder UseTenants<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        Func<T, CancellationToken, Task<List<string>>> list, Action<IServiceProvider, string>? enter = null)
+        where T : class => SetTenants(list, enter);
+
+    /// <inheritdoc cref="UseTenants{T}(Func{T, CancellationToken, Task{IEnumerable{string}}}, Action{IServiceProvider, string})"/>
+    public TenureBuilder UseTenants<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        Func<T, CancellationToken, Task<string[]>> list, Action<IServiceProvider, string>? enter = null)
+        where T : class => SetTenants(list, enter);
+
+    /// <inheritdoc cref="UseTenants{T}(Func{T, CancellationToken, Task{IEnumerable{string}}}, Action{IServiceProvider, string})"/>
+    public TenureBuilder UseTenants<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        Func<T, CancellationToken, Task<IReadOnlyList<string>>> list, Action<IServiceProvider, string>? enter = null)
+        where T : class => SetTenants(list, enter);
 
     /// <summary>Adds a job that is safe to repeat for each tenant of <c>UseTenants</c>. A failure affects no other tenant.</summary>
-    /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})" path="/*[not(self::summary)]"/>
+    /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})"/>
     public TenureBuilder AddTenantJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
         string name, string schedule, Func<T, string, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
         where T : class => AddTenantJob(name, schedule, IgnoringTick(run), configure);
@@ -34,7 +48,7 @@ public sealed partial class TenureBuilder
         where T : class => Add(CreateJob(name, schedule, ForTenant(run), configure, isAtomic: false), perTenant: true);
 
     /// <summary>Adds an atomic job for each tenant of <c>UseTenants</c>. Each has a transaction in its tenant's database.</summary>
-    /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})" path="/*[not(self::summary)]"/>
+    /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})"/>
     public TenureBuilder AddAtomicTenantJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
         string name, string schedule, Func<T, string, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
         where T : class => AddAtomicTenantJob(name, schedule, IgnoringTick(run), configure);
@@ -47,14 +61,17 @@ public sealed partial class TenureBuilder
     /// <summary>Runs work for each tenant of <c>UseTenants</c>, on one replica at a time. The tenants spread over the replicas.</summary>
     /// <typeparam name="T">The class of the work. Each tenant gets a new object, in its own scope.</typeparam>
     /// <param name="name">Identifies the group of replicas in the database.</param>
-    /// <param name="run">Calls the work. Its token is cancelled when the tenant moves to another replica.</param>
+    /// <param name="run">Calls the work. Its token is cancelled when the tenant moves. Once it has returned, only the
+    /// tenant's next owner runs it.</param>
     /// <param name="configure">Sets the group's options.</param>
     public TenureBuilder RunForEachTenant<[DynamicallyAccessedMembers(PublicConstructors)] T>(
         string name, Func<T, string, CancellationToken, Task> run, Action<GroupOptions>? configure = null)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(run);
-        Application.Election(name).RunForEachName(ListTenantsAsync, RunAsync, configure);
+        LeaderElectionBuilder group = Application.Election(name, "work for each tenant", isShared: false);
+        MemberWorkload.Add(group, GroupLayout.Names, configure, RunAsync, ListTenantsAsync, WorkActivator.Check<T>);
+        Application.TenantWork ??= name;
         return this;
 
         Task RunAsync(IServiceProvider services, Partition tenant, Leadership leadership, CancellationToken lost)
@@ -79,9 +96,29 @@ public sealed partial class TenureBuilder
     private Task<IEnumerable<string>> ListTenantsAsync(IServiceProvider services, CancellationToken cancellationToken) =>
         Application.Tenants!.ListAsync(services, cancellationToken);
 
-    private JobRegistration ForEachTenant(JobRegistration job) => job with
+    private TenureBuilder SetTenants<[DynamicallyAccessedMembers(PublicConstructors)] T, TList>(
+        Func<T, CancellationToken, Task<TList>> list, Action<IServiceProvider, string>? enter)
+        where T : class
+        where TList : IEnumerable<string>
     {
-        Source = async (services, token) =>
-            (await ListTenantsAsync(services, token).ConfigureAwait(false)).Select(tenant => new NamedSchedule(tenant, job.Expression)),
-    };
+        ArgumentNullException.ThrowIfNull(list);
+        if (Application.Tenants is not null)
+            throw new InvalidOperationException($"{Application} has two calls of UseTenants: keep one, which serves all modules.");
+        Application.Tenants = new(
+            async (services, token) => await list(WorkActivator.Get<T>(services), token), enter, WorkActivator.MissingService<T>);
+        return this;
+    }
+
+    private JobRegistration ForEachTenant(JobRegistration job)
+    {
+        Application.TenantWork ??= job.Name;
+        return job with { Source = ListAsync };
+
+        async Task<IEnumerable<NamedSchedule>> ListAsync(IServiceProvider services, CancellationToken cancellationToken)
+        {
+            // The job's options or the configuration may have replaced the schedule.
+            string expression = Application.Options.Jobs.OptionsOf(job).Expression;
+            return (await ListTenantsAsync(services, cancellationToken)).Select(tenant => new NamedSchedule(tenant, expression));
+        }
+    }
 }

@@ -64,25 +64,29 @@ public sealed partial class TenureBuilder
         return this;
     }
 
-    /// <summary>Runs a hosted service on one replica at a time, and fences its writes. Use it in place of <c>AddHostedService</c>.</summary>
+    /// <summary>Runs a hosted service on one replica at a time, in place of <c>AddHostedService</c>, and fences its writes.</summary>
     /// <typeparam name="T">The hosted service. Each earlier registration of it moves to the leader.</typeparam>
     /// <param name="name">Identifies the election in the database. Works with the same name run on the same replica.</param>
     public TenureBuilder RunWhileLeader<[DynamicallyAccessedMembers(PublicConstructors)] T>(string name)
         where T : class, IHostedService
     {
-        HostedServiceLeaderElectionBuilderExtensions.RunWhileLeader<T>(Application.Election(name));
+        HostedServiceLeaderElectionBuilderExtensions.RunWhileLeader<T>(Leader(name));
         return this;
     }
 
-    /// <summary>Runs work on one replica at a time, and fences its writes. If it returns, it runs again only under the next leader.</summary>
+    /// <summary>Runs work on one replica at a time, and fences its writes. Once it has returned, only the next leader runs it.</summary>
     /// <typeparam name="T">The class of the work. Each leadership gets a new object, in its own scope.</typeparam>
     /// <param name="name">Identifies the election in the database. Works with the same name run on the same replica.</param>
     /// <param name="run">Calls the work. Its token is cancelled when the replica no longer leads.</param>
-    public TenureBuilder RunWhileLeader<[DynamicallyAccessedMembers(PublicConstructors)] T>(string name, Func<T, CancellationToken, Task> run)
+    public TenureBuilder RunWhileLeader<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string name, Func<T, CancellationToken, Task> run)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(run);
-        Application.Election(name).RunWhileLeader((services, _, lost) => run(WorkActivator.Get<T>(services), lost));
+        Leader(name)
+            .Add(new LeaderWork((scope, _, lost) => run(WorkActivator.Get<T>(scope), lost), WorkActivator.Check<T>) { IsUserCode = true })
+            // The host would resign when all works have returned, and run them again. Filters and tests do not see this one.
+            .Add(new LeaderWork((_, _, lost) => Task.Delay(Timeout.Infinite, lost)));
         return this;
     }
 
@@ -112,4 +116,6 @@ public sealed partial class TenureBuilder
         Application.ForEachElection(configure);
         return this;
     }
+
+    private LeaderElectionBuilder Leader(string name) => Application.Election(name, "leader work", isShared: true);
 }

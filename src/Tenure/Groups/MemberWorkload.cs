@@ -47,7 +47,14 @@ internal sealed class MemberWorkload(
             : AccessCheck.RunBesideAsync(hosted.Election, new GroupDocument(hosted.Election).ReadAsync, runner.RunAsync, stopping);
 
         Task<WorkOutcome> RunPartitionAsync(WorkRun run, Partition partition) =>
-            run.ExecuteAsync(hosted.WorkServices, (scope, lost) => CallAsync(scope, partition, lost));
+            run.ExecuteAsync(hosted.WorkServices, async (scope, lost) =>
+            {
+                await CallAsync(scope, partition, lost);
+                if (!hosted.Registration.IsOfApplication) return;
+                // Work of AddTenure that returns is done. It keeps its tenant, but none of its connections.
+                await scope.DisposeAsync();
+                await Task.Delay(Timeout.Infinite, lost);
+            });
 
         Task<IEnumerable<string>> GetNamesAsync(CancellationToken abandoned) =>
             SourceScope.ReadAsync(hosted, async (scope, token) => NameList.Collect(await names!(scope, token)), abandoned);

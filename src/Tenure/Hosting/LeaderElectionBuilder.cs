@@ -139,7 +139,9 @@ public sealed partial class LeaderElectionBuilder
         return this;
     }
 
-    internal void ExtendBinding(Func<IServiceBinding?, IServiceBinding> extend) => Update(Registration with { ExtendBinding = extend });
+    /// <summary>Makes this an election of <c>AddTenure</c>, whose works also get these services fenced.</summary>
+    internal void JoinApplication(Func<IServiceBinding?, IServiceBinding> extend) =>
+        Update(Registration with { IsOfApplication = true, ExtendBinding = extend });
 
     internal void AddFilter(WorkFilter filter) => Update(Registration with { Filters = [.. Registration.Filters, filter] });
 

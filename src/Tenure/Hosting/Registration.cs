@@ -34,6 +34,12 @@ internal sealed record Registration(string Name)
     /// <summary>Whether further elections share the backend's options, beside those of the workload.</summary>
     public bool HasSiblings { get; init; }
 
+    /// <summary>Whether <c>AddTenure</c> has added it.</summary>
+    public bool IsOfApplication { get; init; }
+
+    /// <summary>Whether it only has the name and the steps of an application, so that nobody campaigns.</summary>
+    public bool IsIdle => IsOfApplication && Workload is null;
+
     public bool HasFence => Fences.Count > 0;
 
     public bool HasPartitions => Workload?.HasPartitions == true;

@@ -60,7 +60,10 @@ public sealed class ScheduleOptions : IOptionTable
     /// <summary>How many runs the history keeps; by default 20.</summary>
     public int HistoryLength { get; set; } = ScheduleState.MaxRuns;
 
-    /// <summary>Whether the history keeps the message of a failed run's exception. By default it keeps only the type.</summary>
+    /// <summary>
+    /// Whether the history keeps the message of a failed run's exception. By default it keeps only the type. With <c>AddTenure</c>
+    /// the default is true, and the last failed runs then also keep their stack trace.
+    /// </summary>
     public bool KeepErrorMessages { get; set; }
 
     /// <summary>
@@ -68,6 +71,9 @@ public sealed class ScheduleOptions : IOptionTable
     /// error messages. Anybody who can read the backend or the dashboard can then read them.
     /// </summary>
     public bool KeepOutput { get; set; }
+
+    /// <summary>Whether a failed run that keeps its message also stores an output, without log lines.</summary>
+    internal bool MessagesHaveStackTraces { get; set; }
 
     string IOptionTable.Title => "a schedule";
 

@@ -29,6 +29,26 @@ public sealed class MixedServiceTests
         ticks.ShouldBe(ticks.Select((_, index) => ticks[0].AddSeconds(index)));
     }
 
+    [SkippableFact]
+    public async Task Each_tick_has_one_effect_and_no_step_repeats_through_a_move_to_AddTenure_and_a_rollback()
+    {
+        await using ShopDatabase database = await ShopDatabase.StartAsync("postgres");
+        await using ShopReplica old = new("old", database, Previous.Value);
+        await using ShopReplica moved = new("moved", database, typeof(ShopApplication));
+        await using ShopReplica rollback = new("rollback", database, Previous.Value);
+        await old.ChangeSchemaAsync(context => context.Database.EnsureCreatedAsync());
+        await old.App.StartAsync();
+        await database.HasAllWorkOfAsync("old");
+
+        await ReplaceAsync(database, old, moved);
+        await database.RelayTokenOfAsync("moved");
+        await ReplaceAsync(database, moved, rollback);
+
+        moved.Steps.Concat(rollback.Steps).ShouldBeEmpty();
+        DateTimeOffset[] ticks = [.. (await database.InvoicesAsync()).Select(invoice => invoice.Tick).Order()];
+        ticks.ShouldBe(ticks.Select((_, index) => ticks[0].AddSeconds(index)));
+    }
+
     private static async Task ReplaceAsync(ShopDatabase database, ShopReplica former, ShopReplica next)
     {
         Invoice billed = (await database.InvoicesAsync())[^1];

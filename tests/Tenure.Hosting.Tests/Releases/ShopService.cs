@@ -60,7 +60,7 @@ internal static class ShopService
         }
     }
 
-    private static void ConfigureInvoices(ScheduleOptions job)
+    public static void ConfigureInvoices(ScheduleOptions job)
     {
         job.FormerName = "billing";
         job.Missed = MissedTicks.All;
@@ -93,7 +93,7 @@ internal static class ShopService
         await Task.Delay(Timeout.Infinite, lost);
     }
 
-    private sealed class Books(DbContextOptions<Books> options) : DbContext(options)
+    internal sealed class Books(DbContextOptions<Books> options) : DbContext(options)
     {
         protected override void OnModelCreating(ModelBuilder modelBuilder)
         {

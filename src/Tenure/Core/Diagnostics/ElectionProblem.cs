@@ -25,4 +25,7 @@ internal sealed record ElectionProblem(string Kind, string Message, bool IsFatal
 
     /// <summary>The kinds that every election can have. An <see cref="IWorkloadMonitor"/> can add more.</summary>
     public static readonly string[] Kinds = [ServiceUnreachable, NoLeader, WorkFailing, TokenRefused, OtherKind];
+
+    /// <summary>Whether the health check only names it, and stays healthy.</summary>
+    public bool IsTolerated { get; init; }
 }

@@ -33,7 +33,7 @@ internal sealed class LeaderElectionHealthCheck(LeaderElection election) : IHeal
     private static HealthStatus StatusOf(IReadOnlyList<ElectionProblem> problems, HealthCheckContext context)
     {
         if (problems.Any(problem => problem.IsFatal)) return context.Registration.FailureStatus;
-        return problems.Count > 0 ? HealthStatus.Degraded : HealthStatus.Healthy;
+        return problems.All(problem => problem.IsTolerated) ? HealthStatus.Healthy : HealthStatus.Degraded;
     }
 
     private string RoleOfCandidate(long? token)

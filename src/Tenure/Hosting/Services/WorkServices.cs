@@ -33,6 +33,9 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
 
     public IReadOnlyList<WorkFilter> Filters => election.Filters;
 
+    /// <inheritdoc cref="Registration.IsOfApplication"/>
+    public bool IsOfApplication => election.IsOfApplication;
+
     public bool HasBinding => _binding is not null;
 
     public ServiceGraph Graph { get; } = host.GetRequiredService<ServiceGraph>();

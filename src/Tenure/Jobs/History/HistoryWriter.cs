@@ -45,9 +45,10 @@ internal sealed class HistoryWriter
     /// <param name="output">What <see cref="StartOutput"/> has returned.</param>
     public void Add(RunState ended, Exception? thrown, OutputWriter? output)
     {
-        output?.Dispose();
         bool hasMessage = KeepsMessages(_options) && ended.Status == RunStatus.Failed
             && thrown is not (null or RunFailedException);
+        if (hasMessage && _options.MessagesHaveStackTraces) output ??= new OutputWriter(_election, Record!, _log);
+        output?.Dispose();
         bool hasEntry = hasMessage || IsLong(_options);
         if (!hasEntry && output is null) return;
         if (Volatile.Read(ref _waiting) == MaxWaiting)

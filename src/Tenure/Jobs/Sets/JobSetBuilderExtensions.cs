@@ -125,9 +125,10 @@ public static class JobSetBuilderExtensions
         return builder;
     }
 
-    internal static LeaderElectionBuilder RunJobs(this LeaderElectionBuilder builder, Action<JobSetOptions>? configure)
+    internal static LeaderElectionBuilder RunJobs(
+        this LeaderElectionBuilder builder, Action<JobSetOptions>? configure, JobSetWorkload? workload = null)
     {
-        JobSetWorkload workload = new();
+        workload ??= new();
         builder.AddOptions(configure);
         builder.Services
             .AddKeyedSingleton(builder.Name, (provider, name) =>

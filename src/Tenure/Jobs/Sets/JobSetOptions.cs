@@ -23,6 +23,9 @@ public sealed class JobSetOptions : IOptionTable
     /// </summary>
     public TimeSpan? TenantRetention { get; set; }
 
+    /// <summary>Whether the health check stays healthy while a job is failing or overdue.</summary>
+    internal bool ToleratesFailedJobs { get; set; }
+
     string IOptionTable.Title => "a job set";
 
     IReadOnlyList<Setting> IOptionTable.Settings =>

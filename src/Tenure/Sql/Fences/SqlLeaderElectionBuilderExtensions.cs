@@ -49,7 +49,7 @@ public static class SqlLeaderElectionBuilderExtensions
             $"Election '{name}': the function given to {nameof(WithSqlFence)} returned null.")));
     }
 
-    private static SqlFence Resolve(IServiceProvider services)
+    internal static SqlFence Resolve(IServiceProvider services)
     {
         // A singleton is created outside the leadership of the work that needs it.
         if ((Leadership.Current ?? Leadership.Replaced)?.Token is { } token)

@@ -3,7 +3,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>Sums up all jobs of a set for its health check and the gauges. It sends no request.</summary>
-internal sealed class JobSetMonitor(JobDispatcher dispatcher) : IWorkloadMonitor
+internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFailedJobs = false) : IWorkloadMonitor
 {
     public const string Unreadable = JobReport.Unreadable;
     public const string Invalid = "job_invalid";
@@ -38,7 +38,8 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher) : IWorkloadMonitor
             from problem in ProblemsOf(job)
             where !isUnreachable || problem.Kind is not (ElectionProblem.ServiceUnreachable or Unreadable)
             group (job.Name, problem.Message) by problem.Kind into alike
-            select new ElectionProblem(alike.Key, Summarize([.. alike]));
+            let isTolerated = toleratesFailedJobs && alike.Key is JobReport.Failing or JobReport.Overdue
+            select new ElectionProblem(alike.Key, Summarize([.. alike])) { IsTolerated = isTolerated };
         IEnumerable<ElectionProblem> ofSources = dispatcher.Sources.Select(source => source.Problem).OfType<ElectionProblem>();
 
         int running = jobs.Count(RunsHere);

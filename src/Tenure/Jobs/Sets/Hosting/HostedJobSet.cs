@@ -27,7 +27,7 @@ internal sealed class HostedJobSet
         }
 
         Dispatcher.Update(definitions, dropped: []);
-        Monitor = new JobSetMonitor(Dispatcher);
+        Monitor = new JobSetMonitor(Dispatcher, options.ToleratesFailedJobs);
         hosted.Election.Health.SetMonitor(Monitor);
     }
 

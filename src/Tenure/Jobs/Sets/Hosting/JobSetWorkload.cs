@@ -67,7 +67,7 @@ internal sealed class JobSetWorkload : IWorkload
             options.Read(job.Name, section);
 
         IEnumerable<string> problems = options.Problems();
-        if (job.Source is not null && options.Expression != job.Expression)
+        if (job is { Source: not null, Expression: Schedule.Never } && options.Expression != job.Expression)
             problems = problems.Append($"{nameof(options.Expression)}: the job's source has the expressions; leave it out.");
         BrokenOptionsException.ThrowIfAny(job.Name, options, problems);
         return options;

@@ -1,0 +1,132 @@
+using System.Globalization;
+
+namespace Tenure.EntityFrameworkCore.Tests.Application;
+
+/// <summary>What <c>AddTenure</c> does with each kind of database.</summary>
+public abstract class DatabaseTests<TServer>(TServer server) : IClassFixture<TServer>
+    where TServer : Server
+{
+    protected Task<NewDatabase> NewDatabaseAsync() => server.NewDatabaseAsync();
+
+    [SkippableFact]
+    public async Task Replicas_that_start_together_create_the_database_and_the_tables_of_all_modules_before_other_steps()
+    {
+        NewDatabase database = await NewDatabaseAsync();
+
+        Replica[] replicas = await Task.WhenAll(database.StartAsync(Register), database.StartAsync(Register));
+        foreach (Replica replica in replicas) await replica.DisposeAsync();
+
+        (await database.ReadAsync()).ShouldBe(["first"]);
+        await using Shop shop = database.Open();
+        await shop.Database.ExecuteSqlRawAsync("DELETE FROM notes; DELETE FROM shelves");
+
+        void Register(IServiceCollection services)
+        {
+            services.AddTenure("shop").RunAtStartup<Clerk>("first", (clerk, _) => clerk.WriteAsync("first"), step => step.Version = "1");
+            services.AddDbContext<Stock>(database.Configure).AddTenure<Stock>("shop").MigrateAtStartup();
+            services.AddTenure<Shop>("shop").MigrateAtStartup();
+            services.AddTenure<Notes>("shop");
+            services.AddDbContextPool<Notes>(database.Configure);
+        }
+    }
+
+    /// <summary>Each host in turn runs beside the one before it, and then alone.</summary>
+    [SkippableFact]
+    public async Task Replicas_of_the_released_calls_and_of_AddTenure_share_their_leader_ticks_and_steps()
+    {
+        NewDatabase database = await NewDatabaseAsync();
+        await using (Shop shop = database.Open())
+        {
+            await shop.Database.EnsureCreatedAsync();
+            foreach (string fence in new[] { "shop", "relay" }) await shop.Database.CreateFenceAsync(fence);
+        }
+
+        Rollout rollout = new(database);
+        await using Replica old = await database.StartAsync(services => rollout.AddReleased(services, "old"));
+        await rollout.WaitForAllWorkOfAsync("old");
+        await using Replica moved = await database.StartAsync(services => rollout.AddTenure(services, "moved"));
+        await rollout.ReplaceAsync(old, by: "moved");
+        await using Replica back = await database.StartAsync(services => rollout.AddReleased(services, "back"));
+        await rollout.ReplaceAsync(moved, by: "back");
+        await back.DisposeAsync();
+
+        string[] rows = await database.ReadAsync();
+        rows.Where(row => !row.StartsWith("tick", StringComparison.Ordinal)).ShouldBe(
+            ["index by old", "seed by old", "relay seed by old", "lead by old", "new seed by moved", "lead by moved", "lead by back"]);
+        long[] ticks = [.. rows.Select(row => row.Split(' ')).Where(words => words[0] == "tick").Select(words => Number(words[1]))];
+        ticks.ShouldBe(ticks.Select((_, index) => ticks[0] + index));
+        rollout.MostLeaders.ShouldBe(1);
+
+        static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+    }
+
+    [SkippableFact]
+    public async Task A_former_leader_cannot_write_with_any_named_context()
+    {
+        NewDatabase database = await NewDatabaseAsync();
+        await using Replica replica = await database.StartAsync(services =>
+        {
+            services.AddWorkTester().AddTenure<Shop>("shop").MigrateAtStartup()
+                .AddJob<Clerk>("order", "@daily", (clerk, _) => clerk.WriteAsync("order"))
+                .RunWhileLeader<IDbContextFactory<Notes>>("note", WriteNoteAsync);
+            services.AddPooledDbContextFactory<Notes>(database.Configure).AddTenure<Notes>("shop");
+        });
+        WorkTester tester = replica.Services.GetRequiredService<WorkTester>();
+
+        await tester.RunJobAsync("order");
+        await tester.RunLeaderWorkAsync("note");
+        tester.IsFormerLeader = true;
+
+        await Should.ThrowAsync<FenceRefusedException>(() => tester.RunJobAsync("order"));
+        await Should.ThrowAsync<FenceRefusedException>(() => tester.RunLeaderWorkAsync("note"));
+        (await database.ReadAsync()).ShouldBe(["order"]);
+
+        static async Task WriteNoteAsync(IDbContextFactory<Notes> factory, CancellationToken token)
+        {
+            await using Notes notes = await factory.CreateDbContextAsync(token);
+            notes.Add(new Note());
+            await notes.SaveChangesAsync(token);
+        }
+    }
+}
+
+public sealed class PostgresDatabaseTests(OnPostgres server) : DatabaseTests<OnPostgres>(server)
+{
+    [SkippableFact]
+    public async Task Without_CreateTables_a_missing_table_of_elections_stops_the_start()
+    {
+        NewDatabase database = await NewDatabaseAsync();
+        await using (Shop shop = database.Open()) await shop.Database.EnsureCreatedAsync();
+
+        Exception failure = await Should.ThrowAsync<StartupStepException>(() => database.StartAsync(services =>
+            services.AddTenure<Shop>("shop").MigrateAtStartup().Configure(options => options.CreateTables = false)));
+
+        failure.Message.ShouldContain("tenure_election");
+    }
+
+    [SkippableFact]
+    public async Task Contexts_with_different_search_paths_need_a_choice_of_the_elections()
+    {
+        NewDatabase database = await NewDatabaseAsync();
+
+        Exception failure = await Should.ThrowAsync<InvalidOperationException>(() => database.StartAsync(Register));
+        await using Replica replica = await database.StartAsync(services =>
+        {
+            Register(services);
+            services.AddTenure("shop").ConfigureElections(election => election.UseInMemory()).MigrateAtStartup();
+        });
+
+        failure.Message.ShouldStartWith("AddTenure(\"shop\") names contexts with different search paths: choose");
+
+        void Register(IServiceCollection services)
+        {
+            services.AddTenure<Shop>("shop");
+            services.AddDbContext<Notes>(options => options.UseNpgsql($"{database.ConnectionString};Search Path=notes,public"));
+            services.AddTenure<Notes>("shop");
+        }
+    }
+}
+
+public sealed class MariaDbDatabaseTests(OnMariaDb server) : DatabaseTests<OnMariaDb>(server);
+
+public sealed class SqliteDatabaseTests(OnSqlite server) : DatabaseTests<OnSqlite>(server);
