@@ -43,6 +43,20 @@ public sealed class JobSetRegistrationTests
     }
 
     [Fact]
+    public void A_second_module_with_the_same_name_is_told_how_to_add_its_work()
+    {
+        ServiceCollection services = [];
+        services.AddJobs("shop");
+        services.AddLeaderElection("relay");
+
+        Should.Throw<ArgumentException>(() => services.AddJobs("shop")).Message
+            .ShouldMatch("The job set 'shop' was added before. Add its other jobs .*AddTenure");
+        Should.Throw<ArgumentException>(() => services.AddLeaderElection("shop")).Message.ShouldContain("The job set 'shop'");
+        Should.Throw<ArgumentException>(() => services.AddJobs("relay")).Message
+            .ShouldMatch("The election 'relay' was added before. Add its other work .*job set.*AddTenure");
+    }
+
+    [Fact]
     public void A_wrong_call_is_refused_at_once()
     {
         ServiceCollection services = [];
