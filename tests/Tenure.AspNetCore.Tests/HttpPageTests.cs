@@ -47,9 +47,13 @@ public sealed class HttpPageTests : IAsyncLifetime
         using LeaderElection election = LeaderElection.CreateInMemory("report", new InMemoryElections());
         await using Leadership leadership = await election.CampaignAsync();
         ConfigurationManager settings = new() { ["Reports:Url"] = server.Urls.Single(), ["Reports:Key"] = "worker" };
+        using CancellationTokenSource lost = new();
 
-        await new NightlyReport(settings).RunAsync(leadership, default);
+        Task work = new NightlyReport(settings).RunAsync(leadership, lost.Token);
 
+        await Eventually.IsTrueAsync("the report is stored", () => File.Exists(Stored));
+        await lost.CancelAsync();
+        await Should.ThrowAsync<OperationCanceledException>(work);
         File.ReadAllText(Stored).ShouldBe("""{"Total":42}""");
         await _reports.RaiseAsync(FencingToken.Create("report", leadership.Token.Number + 1, "next"));
         await Should.ThrowAsync<FenceRefusedException>(new NightlyReport(settings).RunAsync(leadership, default));
@@ -157,6 +161,7 @@ public sealed class HttpPageTests : IAsyncLifetime
             service.DefaultRequestHeaders.Authorization = new("Bearer", settings["Reports:Key"]);
             var response = await service.PutAsJsonAsync($"{settings["Reports:Url"]}/reports/2026-01-31", new { Total = 42 }, lost);
             response.EnsureSuccessStatusCode();
+            await Task.Delay(Timeout.Infinite, lost);   // work that returns runs again
         }
     }
 

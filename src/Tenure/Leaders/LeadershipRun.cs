@@ -24,6 +24,7 @@ internal sealed class LeadershipRun(
         WorkOutcome[] outcomes = [];
         WorkOutcome whole = await run.RaiseAndExecuteAsync(hosted, async (root, _) => outcomes = await RunAllAsync(run, root));
         _policy.Report(whole);
+        bool isUninterrupted = leadership.LossReason is null && !stopping.IsCancellationRequested;
 
         // Tasks that a work has left running must be cancelled before the lease is released.
         await run.CancelAsync();
@@ -31,6 +32,10 @@ internal sealed class LeadershipRun(
         if (!haveAllReturned) return;
 
         _policy.Log(log => log.WorkEnded(_election.Name, TokenNumber));
+        // A program may stop its host after the first return.
+        UnprotectedWrites once = hosted.WorkServices.Unprotected;
+        if (isUninterrupted && works.All(work => work.IsUserCode) && !once.IsFirst("a return") && once.IsFirst("a repetition"))
+            _policy.Log(log => log.WorkRepeats(_election.Name));
         if (leadership.LossReason != LossReason.Stalled) _election.Health.Problems.Clear(ElectionProblem.WorkFailing);
     }
 
