@@ -15,7 +15,8 @@ public static class TenureDiagnosticsServiceCollectionExtensions
     /// </summary>
     /// <remarks>
     /// The checks have the tag <c>tenure</c>, and the names that <c>AddHealthChecks().AddLeaderElection</c> and <c>AddJobs</c>
-    /// give them. A check that the application has added under such a name stays as it is.
+    /// give them. A check that the application has added under such a name stays as it is. One failed job degrades every
+    /// replica, so a readiness endpoint that responds to Degraded with 503 has to exclude that tag.
     /// </remarks>
     public static IServiceCollection AddTenureDiagnostics(this IServiceCollection services)
     {
