@@ -100,7 +100,7 @@ internal sealed partial class LeaderContext(
         }
         catch (FenceException exception) when (exception.Problem == FenceProblem.NotProvisioned && !fence.AddsRows)
         {
-            throw MissingFence.Of(context, fence, exception);
+            throw MissingFence.Of(context, fence, exception, $" {ScriptAdvice.ForTenants}");
         }
     }
 

@@ -23,7 +23,8 @@ internal sealed class GuardConvention(IDbContextOptions options, IDatabaseProvid
         if (model[Present] is not null) return;
         throw new InvalidOperationException(
             $"{declaration}, but this context could not create {result}. Call FenceDbContext on the "
-            + "election, or UseTableGuards() on options without it, as in a design-time factory or a test.");
+            + "election, or UseTableGuards() on options without it, as in a design-time factory or a test. "
+            + "It adds Tenure's SQL to migrations, so a model without guards needs it too.");
     }
 
     ConventionSet IConventionSetPlugin.ModifyConventions(ConventionSet conventionSet)

@@ -87,7 +87,7 @@ public sealed class TablesModelTests
         using Declaring plain = new(model => model.HasTenureTables(), options => options.UseNpgsql());
         using Declaring twice = new(model => model.HasTenureTables().HasTenureTables(Unusual));
 
-        Should.Throw<InvalidOperationException>(() => plain.Model).Message.ShouldContain("or UseTableGuards()");
+        Should.Throw<InvalidOperationException>(() => plain.Model).Message.ShouldMatch(@"or UseTableGuards\(\).*without guards");
         Should.Throw<InvalidOperationException>(() => twice.Model).Message.ShouldContain("name all fences in one call");
     }
 

@@ -360,7 +360,8 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         string method = Kind == FenceRowKind.Election
             ? $"{nameof(SqlFence)}.{nameof(SqlFence.ProvisionAsync)}"
             : $"{nameof(SqlFence)}.{nameof(SqlFence.ForGroup)}(name).{nameof(SqlFence.ProvisionAsync)}";
-        string message = $"The table {table.Name} has no fence for {Subject}. Create one once, by hand: {method}. {Advice}.";
+        string message = $"The table {table.Name} has no fence for {Subject}. Create one once, by hand: {method}. {Advice}. "
+            + ScriptAdvice.ForTenants;
         if (missingTable is null && Provider.HiddenRowAdvice is not null) message += $" {Provider.HiddenRowAdvice}";
         if (missingTable is null) message += $" {TenureTables.ResetAdvice}";
         return new FenceException(FenceProblem.NotProvisioned, message, missingTable);

@@ -3,6 +3,8 @@ namespace Tenure;
 /// <summary>The sentences of error messages that say how to get the script of <see cref="TenureTables"/>.</summary>
 internal static class ScriptAdvice
 {
+    public const string ForTenants = "Each tenant's database needs the fence too.";
+
     private const string Purpose = "To create all that is missing, ";
 
     /// <param name="provider">The database.</param>
@@ -22,7 +24,8 @@ internal static class ScriptAdvice
     }
 
     private static string Ways(SqlProvider provider, string flags) =>
-        "migrate with modelBuilder.HasTenureTables in EF Core, or apply the output of "
+        "add modelBuilder.HasTenureTables and a migration in EF Core (EnsureCreated skips a database that has any table), "
+        + "or apply the output of "
         + $"`tenure fence sql {provider.CommandLineNames[^1]} --all{flags}{(provider.HasUsers ? " --grant USER" : "")}`";
 
     /// <summary>Quotes the value for a shell if it needs that.</summary>

@@ -1,0 +1,54 @@
+using Microsoft.Extensions.Hosting;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+/// <summary>What the application reads if its model has <c>HasTenureTables</c>, but a database lacks the fence.</summary>
+public sealed class MissingFenceTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_database_that_EnsureCreated_skips_starts_after_the_call_that_the_error_names()
+    {
+        using IHost first = Leader.Build("report", election => AddStore(election.FenceDbContext<Store>()));
+        await using AsyncServiceScope scope = first.Services.CreateAsyncScope();
+        Store store = scope.ServiceProvider.GetRequiredService<Store>();
+        await store.Database.ExecuteSqlRawAsync("CREATE TABLE earlier (id int)");
+        await store.Database.EnsureCreatedAsync();
+
+        string error = (await Record.ExceptionAsync(() => first.StartAsync())).ShouldNotBeNull().Message;
+
+        error.ShouldMatch("""Database.CreateFenceAsync\("report"\).*EnsureCreated skips a database that has any table""");
+        error.ShouldNotContain("modelBuilder.HasTenureTables");
+        await store.Database.CreateFenceAsync("report");
+        using IHost second = Leader.Build("report", election => AddStore(election.FenceDbContext<Store>()));
+        await second.StartAsync();
+        await second.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("SaveChanges")]
+    [InlineData("ExecuteFencedAsync")]
+    [InlineData("ExecuteOnceAsync")]
+    public async Task A_write_to_a_tenant_says_that_each_database_needs_the_fence(string way)
+    {
+        LeaderElectionBuilder jobs = new ServiceCollection().AddWorkTester().AddJobs("report");
+        AddStore(jobs.FenceDbContext<Store>(new() { PerTenant = true }).Add("job", "@daily", (scope, tick, _, lost) =>
+        {
+            Store store = scope.GetRequiredService<Store>();
+            if (way == "ExecuteOnceAsync") return store.Database.ExecuteOnceAsync(tick, store.SaveChangesAsync, lost);
+            store.Add(new Report());
+            return way == "SaveChanges" ? store.SaveChangesAsync(lost) : store.Database.ExecuteFencedAsync(store.SaveChangesAsync, lost);
+        }));
+        await using ServiceProvider services = jobs.Services.BuildServiceProvider();
+
+        FenceException error = await Should.ThrowAsync<FenceException>(services.GetRequiredService<WorkTester>().RunJobAsync("job"));
+
+        error.Message.ShouldMatch("EnsureCreated skips a database that has any table.*Each tenant's database needs the fence too");
+    }
+
+    private void AddStore(LeaderElectionBuilder election) => election.Services
+        .AddDbContext<Store>(options => TestContext.AllowMany(options).UseSqlite($"Data Source={_folder["store.db"]};Pooling=false"));
+}
