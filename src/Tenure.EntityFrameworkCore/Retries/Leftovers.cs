@@ -36,7 +36,7 @@ internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> D
             + "that has failed. After such an error, call ChangeTracker.Clear() and load them again, or use a new context";
         if (host.Unprotected.Report((typeof(Leftovers), context.GetType()), problem) is not { } refusal) return;
         TickAttempt? run = state.Attempt ?? TickAttempt.Current;
-        run?.OnReportedWrite(refusal);
+        run?.OnReportedWrite(refusal, followsFailure: true);
         FailedWrites.Report(token, refusal.Message);
         // A loop that catches the refusal would never write again.
         if (run is null) host.Unprotected.RestartWork(token);

@@ -7,7 +7,7 @@ using Tenure.Startup;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>Reports a command of a work that writes without a fence, or outside the transaction of its tick or step.</summary>
-internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, Action report)
+internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, Action report, Action? onRead)
 {
     /// <summary>Returns null for a command that is protected, only reads, or belongs to no work.</summary>
     /// <param name="command">It is about to run.</param>
@@ -21,6 +21,8 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         if (eventData.CommandSource is CommandSource.SaveChanges) UnsavedChanges.OnSaving(context);
         if (UnprotectedWrites.AreIntended || state?.IsUnfenced == true) return null;
         TickAttempt? attempt = state?.Attempt ?? TickAttempt.Current;
+        // This stops a loop that catches each error and ignores its token, but not a singleton's loop that outlives the run.
+        if (attempt?.Run.IsOver == false) attempt.ThrowIfRefused();
         RetryCheck.OnUsed(context, attempt);
         StepTransaction? step = StepTransaction.Of(token);
         if (step?.HasSucceeded == true) return null;
@@ -31,21 +33,38 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         // Npgsql's next transaction on the connection is the same object.
         bool hasTick = transaction?.Claim is not null && state?.Claim?.IsCurrent != false;
         bool isProtected = hasTick || state?.StartingTransaction is not null || FencedTransaction.On(command.Connection!) is not null;
-        if (isProtected || !Writes.MayWrite(command, eventData)) return null;
+        if (isProtected && effect is not null && eventData.CommandSource is not CommandSource.LinqQuery && SaysWrite(command, eventData))
+            effect.Features.Get<UncommittedWrites>().OnWrite(command.Connection!);
+        if (isProtected) return null;
         string name = context.GetType().Name;
+        bool missesWrites = eventData.CommandSource is CommandSource.LinqQuery or CommandSource.FromSqlQuery
+            && effect?.Features.Find<UncommittedWrites>()?.AreHiddenFrom(command.Connection!) == true;
+        Action? onRead = missesWrites ? () => WarnOfRead(token, attempt?.Declaration ?? token.Scope, name) : null;
+        if (!Writes.MayWrite(command, eventData))
+        {
+            onRead?.Invoke();
+            return null;
+        }
+
         if (AtomicTransaction.Of(effect) is { HasCommitted: false } atomic)
-            return new(command, eventData, () => atomic.OnWriteBeside(name));
+            return new(command, eventData, () => atomic.OnWriteBeside(name), onRead: null);
         bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal)
             && command.CommandText.Contains($"'{Uri.EscapeDataString(token.Scope)}'", StringComparison.Ordinal);
         // A step refuses a write beside its transaction, whether that is fenced or not.
         if (leader is null && transaction is null && !hasCondition && step is null)
-            return WorkServices.Of(token) is { } host ? new(command, eventData, () => ReportUnfenced(name, host, token, attempt)) : null;
-        return effect is null ? null : new(command, eventData, () =>
+        {
+            WorkServices? host = WorkServices.Of(token);
+            return host is null ? null : new(command, eventData, () => ReportUnfenced(name, host, token, attempt), onRead);
+        }
+
+        return effect is null ? null : new(command, eventData, ReportBeside, onRead);
+
+        void ReportBeside()
         {
             // A former leader must see its refusal.
             leader?.ThrowIfCannotWrite();
             effect.OnWriteBeside(name, isRepeatable: false);
-        });
+        }
     }
 
     /// <summary>Identifies the one warning about a context that is not fenced.</summary>
@@ -55,7 +74,18 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     {
         CallerContext.Leave();
         if (await WritesAsync(cancellationToken)) report();
+        else onRead?.Invoke();
     }
+
+    /// <summary>Strict fencing allows such a read too, because it may concern other rows.</summary>
+    private static void WarnOfRead(FencingToken token, string work, string context)
+    {
+        if (WorkServices.Of(token) is { } host && host.Unprotected.IsFirst((typeof(UncommittedWrites), work, context)))
+            host.Logger.ReadMissesWrites(host.Election, work, context);
+    }
+
+    private static bool SaysWrite(DbCommand command, CommandEventData eventData) => eventData.CommandSource is CommandSource.SaveChanges
+        || StatementText.Writes(command.CommandText, Providers.Find(eventData.Context!)?.HasBackslashEscapes == true);
 
     private static void ReportUnfenced(string name, WorkServices host, FencingToken token, TickAttempt? attempt)
     {
@@ -76,11 +106,10 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     /// <summary>The fence takes a doubtful command for a write, but a read must be neither reported nor refused.</summary>
     private async Task<bool> WritesAsync(CancellationToken cancellationToken)
     {
-        if (eventData.CommandSource is CommandSource.SaveChanges) return true;
         // A range of keys is meant to outlast a rollback.
         if (eventData.CommandSource is CommandSource.ValueGenerator) return false;
+        if (SaysWrite(command, eventData)) return true;
         DbContext context = eventData.Context!;
-        if (StatementText.Writes(command.CommandText, Providers.Find(context)?.HasBackslashEscapes == true)) return true;
         string[] calls = [.. QueryText.UncommonCalls(command.CommandText)];
         if (calls.Length == 0) return false;
         ContextState state = ContextState.Find(context) ?? ContextState.Create(context, context.ContextId, owner: null);

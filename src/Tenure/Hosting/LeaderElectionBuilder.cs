@@ -118,8 +118,8 @@ public sealed partial class LeaderElectionBuilder
     /// </summary>
     /// <remarks>
     /// A job then writes in <c>ExecuteOnceAsync</c> or after <c>ClaimOnceAsync</c>. If all of its writes are safe to
-    /// repeat, it can use <c>ExecuteFencedAsync</c> instead. A run also fails if it catches a refusal, or if it returns
-    /// although its tick's transaction has not committed.
+    /// repeat, it can write during <c>ExecuteFencedAsync</c> instead. A refusal cancels the run, and ends the tick's attempts.
+    /// A run also fails if it returns although its tick's transaction has not committed.
     /// </remarks>
     public LeaderElectionBuilder WithStrictFencing()
     {
@@ -144,6 +144,9 @@ public sealed partial class LeaderElectionBuilder
         Update(Registration with { IsOfApplication = true, ExtendBinding = extend });
 
     internal void AddFilter(WorkFilter filter) => Update(Registration with { Filters = [.. Registration.Filters, filter] });
+
+    /// <inheritdoc cref="Registration.FencesClient"/>
+    internal void FenceClients(Func<Type, bool> isFenced) => Update(Registration with { FencesClient = isFenced });
 
     /// <summary>Gives the candidate the address that a function finds, unless its options have one.</summary>
     internal void UseDefaultAddress(Func<IServiceProvider, Uri?> find) => Update(Registration with { FindAddress = find });

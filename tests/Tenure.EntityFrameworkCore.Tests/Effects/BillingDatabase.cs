@@ -40,7 +40,7 @@ public sealed class BillingDatabase : IAsyncLifetime
         {
             JobStatus status = (await job.GetStatusAsync(token))!;
             results = [.. status.Runs.Reverse().Select(run => run.Result)];
-            return results is [RunResult.Succeeded] or [_, not RunResult.Running]
+            return results is [RunResult.Succeeded] or [_, not RunResult.Running] || status.FailedTicks.Count > 0
                 || status.Runs is [{ Error: "a cancellation by an operator" }];
         });
         if (beforeStop is not null) await beforeStop();
@@ -75,7 +75,7 @@ public sealed class BillingDatabase : IAsyncLifetime
     }
 
     /// <summary>Returns the name of a new fence.</summary>
-    private async Task<string> ResetAsync()
+    public async Task<string> ResetAsync()
     {
         _server ??= await PostgresServer.StartAsync();
         _log = Leader.NewDependencyLog();

@@ -33,7 +33,7 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
         (await database.ReadAsync()).ShouldBe("0: 1 5 5");
         database.Warnings.ShouldHaveSingleItem().ShouldMatch($"writes with (an instance of )?{writer}.*ExecuteOnceAsync");
 
-        (await database.RunAsync(job => RunAsync(job, program, times: 1), Strict)).ShouldBe("Failed Failed");
+        (await database.RunAsync(job => RunAsync(job, program, times: 1), Strict)).ShouldBe("Failed");
 
         (await database.ReadAsync()).ShouldBe("0: 1");
     }
@@ -47,7 +47,7 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
                 await job.Db.AddInvoiceAsync();
                 await Record.ExceptionAsync(job.Accounting.AddInvoiceAsync);
             })),
-            Strict)).ShouldBe("Failed Failed");
+            Strict)).ShouldBe("Failed");
 
         (await database.ReadAsync()).ShouldBe("0: 1");
     }
@@ -93,42 +93,44 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
         (await database.RunAsync(job => job.Db.AddInvoiceAsync())).ShouldBe("Succeeded");
         database.Warnings.ShouldBeEmpty();
 
-        (await database.RunAsync(job => job.Db.AddInvoiceAsync(), Strict)).ShouldBe("Failed Failed");
+        (await database.RunAsync(job => job.Db.AddInvoiceAsync(), Strict)).ShouldBe("Failed");
         (await database.RunAsync(job => job.Db.Database.ExecuteFencedAsync(_ => job.Db.AddInvoiceAsync()), Strict))
             .ShouldBe("Succeeded");
     }
 
     [SkippableTheory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_tick_does_not_commit_with_unsaved_changes(bool claims)
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task A_tick_does_not_commit_with_unsaved_changes(bool claims, bool saves)
     {
         (await database.RunAsync(
             job => claims ? job.Db.Database.CreateExecutionStrategy().ExecuteAsync(job, ClaimAsync) : job.OnceAsync(() => JoinAsync(job)),
-            election => Strict(election.FenceDbContext<Accounting>()))).ShouldBe("Failed Succeeded");
+            election => Strict(election.FenceDbContext<Accounting>()))).ShouldBe(saves ? "Succeeded" : "Failed");
 
-        (await database.ReadAsync()).ShouldBe("0: 1 5");
+        (await database.ReadAsync()).ShouldBe(saves ? "0: 1 5" : "0: 1");
 
-        static async Task ClaimAsync(JobCall job)
+        async Task ClaimAsync(JobCall job)
         {
             await using IDbContextTransaction transaction = await job.Db.Database.BeginTransactionAsync();
             await job.Db.Database.ClaimOnceAsync(job.Tick);
-            await AddAsync(job.Db, job);
+            await AddAsync(job.Db);
             await transaction.CommitAsync();
         }
 
-        static async Task JoinAsync(JobCall job)
+        async Task JoinAsync(JobCall job)
         {
             (Billing db, Accounting accounting, CancellationToken token) = (job.Db, job.Accounting, job.Lost);
             accounting.Database.SetDbConnection(db.Database.GetDbConnection());
             await accounting.Database.UseTransactionAsync(db.Database.CurrentTransaction!.GetDbTransaction(), token);
-            await AddAsync(accounting, job);
+            await AddAsync(accounting);
         }
 
-        static async Task AddAsync(Billing context, JobCall job)
+        async Task AddAsync(Billing context)
         {
             context.Add(new Invoice { CustomerId = 1, Cents = 5 });
-            if (job.Tick.Attempt > 1) await context.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+            if (saves) await context.SaveChangesAsync(acceptAllChangesOnSuccess: false);
         }
     }
 

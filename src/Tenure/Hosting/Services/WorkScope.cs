@@ -74,6 +74,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
         using ITimer? limit = node.Instance is null ? Run?.LimitCreation(serviceType) : null;
         object? service = Resolve(node);
         if (service is not null && !node.IsSingleton && !node.IsProvider) _hasOwnServices = true;
+        if (service is not null && !FactoryProvider.IsInCall) services.WarnOfClients(node);
         return service;
     }
 
@@ -81,7 +82,8 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
         GetKeyedService(serviceType, serviceKey) ?? container.ServiceProvider.GetRequiredKeyedService(serviceType, serviceKey);
 
     /// <summary>Calls a registration's factory or constructor, whatever its lifetime. The caller disposes of the result.</summary>
-    public object? Instantiate(ServiceNode node) => node.Factory is { } factory ? factory(ServiceProvider) : Construct(node.Construction!);
+    public object? Instantiate(ServiceNode node) => node.Factory is not { } factory ? Construct(node.Construction!)
+        : services.IsDatabaseAccess(node) ? new FactoryProvider(this).Call(factory) : factory(ServiceProvider);
 
     public void Dispose()
     {

@@ -8,6 +8,18 @@ internal static partial class WorkServiceLogMessages
     /// <summary>A category of its own, so that an application that has read these warnings can filter them.</summary>
     public const string Category = "Tenure.Dependencies";
 
+    [LoggerMessage(288, LogLevel.Warning,
+        "Election '{Election}': '{Work}' reads with an instance of {Context} outside its transaction, and so misses what it has written "
+        + "there. Let that context join with SetDbConnection and UseTransaction, or use AddTenure's AddAtomicJob or SeedAtStartup, where "
+        + "all scopes join. If the query needs none of these writes, run it in ExecuteUnfencedAsync")]
+    public static partial void ReadMissesWrites(this ILogger logger, string election, string work, string context);
+
+    [LoggerMessage(289, LogLevel.Warning,
+        "Election '{Election}': the work uses the host's {Client}, whose commands are not fenced. A former leader's writes can land, and "
+        + "its locks can block the next leader. Write and lock on the context's connection inside ExecuteFencedAsync, or add WithSqlFence "
+        + "and call SqlFence.ExecuteAsync. In the work of AddTenure, inject DbDataSource or DbConnection, which are fenced there")]
+    public static partial void DataSourceNotFenced(this ILogger logger, string election, string client);
+
     [LoggerMessage(290, LogLevel.Warning, "Election '{Election}': {Problem}")]
     public static partial void TableNotGuarded(this ILogger logger, string election, string problem);
 

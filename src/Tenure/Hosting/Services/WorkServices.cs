@@ -1,5 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Data;
+using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -13,6 +15,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     private readonly IServiceBinding? _binding = election.ExtendBinding(host.GetKeyedService<IServiceBinding>(election.Name));
     private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, bool> _examined = new(concurrencyLevel: 1, capacity: 0);
+    private readonly ConcurrentDictionary<ServiceNode, bool> _requested = new(concurrencyLevel: 1, capacity: 0);
     private FailedWrites? _failedWrites;
 
     public string Election => election.Name;
@@ -131,6 +134,29 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         }
     }
 
+    /// <summary>Whether the service is a context, its options or a client of a database: see <see cref="FactoryProvider"/>.</summary>
+    public bool IsDatabaseAccess(ServiceNode node) =>
+        IsDefaultContainer && (ClientOf(node.Type) is not null || _binding?.Covers(node.Type) == true);
+
+    /// <summary>Logs the unfenced data sources and connections that a work gets with a service, except those of its contexts.</summary>
+    public void WarnOfClients(ServiceNode node)
+    {
+        if ((_binding is null && election.FencesClient is null) || _requested.ContainsKey(node) || !_requested.TryAdd(node, true)) return;
+        if (ClientOf(node.Type) is { } client)
+        {
+            bool isFenced = election.FencesClient?.Invoke(node.Type) == true;
+            if (!isFenced && Unprotected.IsFirst(client)) Logger.DataSourceNotFenced(election.Name, client.Name);
+            return;
+        }
+
+        Type type = node.Implementation ?? node.Instance?.GetType() ?? node.Type;
+        if (node.Items is null && (IsInfrastructure(type) || _binding?.Covers(type) == true)) return;
+        // The factory of a singleton has asked the host's provider, so only its result's constructors show what it has got.
+        IEnumerable<ServiceNode> parts = node.Items ?? node.Construction?.Arguments.OfType<ServiceNode>()
+            ?? (node.IsSingleton ? ParametersOf(type, node.Key).Where(part => part.Descriptor is not null) : []);
+        foreach (ServiceNode part in parts) WarnOfClients(part);
+    }
+
     /// <summary>Returns a dependency of a fenced class that can create further fenced services, if it has one.</summary>
     public Type? FindWritingDependency(Type fenced, Type ignored) =>
         ParametersOf(fenced, key: null)
@@ -138,6 +164,9 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
 
     private static ILogger CreateLogger(IServiceProvider host) =>
         host.GetRequiredService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category);
+
+    private static Type? ClientOf(Type service) => (service.IsSubclassOf(typeof(Delegate)) ? service.GenericTypeArguments : [service])
+        .FirstOrDefault(type => type.IsAssignableTo(typeof(DbDataSource)) || type.IsAssignableTo(typeof(IDbConnection)));
 
     private static object? Get(IServiceProvider scope, Type type, object? key) =>
         key is null ? scope.GetService(type) : scope.GetKeyedService(type, key);

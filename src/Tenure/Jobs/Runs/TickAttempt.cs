@@ -24,6 +24,7 @@ internal sealed class TickAttempt : IEffect
     /// <summary>Who has written while it was unknown whether the run has a transaction for its tick.</summary>
     private readonly HashSet<string> _earlyWriters = [];
 
+    private int _delegates;
     private bool _hasClaimed;
     private bool _hasCommitted;
     private Exception? _refusal;
@@ -36,7 +37,7 @@ internal sealed class TickAttempt : IEffect
         _unprotected = scope.Services.Unprotected;
         _lost = lost;
         (DateTimeOffset time, Exception refusal) = _unprotected.IncompleteTicks.GetValueOrDefault(tick.Job);
-        if (time == tick.Time) _refusal = refusal;
+        if (time == tick.Time) (_refusal, run.StopsRetries) = (refusal, true);
     }
 
     /// <summary>The run whose work calls. A singleton's constructor is outside the leadership, and so in no run.</summary>
@@ -55,7 +56,7 @@ internal sealed class TickAttempt : IEffect
     public int WritesBeside { get; private set; }
 
     /// <summary>The job's name without its tenant, so that all tenants share one warning.</summary>
-    private string Declaration => _tick.ScheduleName is { } name && _tick.Job.EndsWith(name, StringComparison.Ordinal)
+    public string Declaration => _tick.ScheduleName is { } name && _tick.Job.EndsWith(name, StringComparison.Ordinal)
         ? _tick.Job[..^name.Length]
         : _tick.Job;
 
@@ -72,7 +73,14 @@ internal sealed class TickAttempt : IEffect
         attempt.OnReturned();
         attempt.WarnOfUnsavedChanges();
 
-        Task WorkAsync() => work(scope.ServiceProvider, tick, scope.Leadership, lost);
+        async Task WorkAsync()
+        {
+            Task working = work(scope.ServiceProvider, tick, scope.Leadership, lost);
+            await working.SuppressThrowing();
+            // A refusal says more than the cancellation that follows it.
+            if (!working.IsFaulted) attempt.ThrowIfRefused();
+            await working;
+        }
     }
 
     public static OperationCanceledException ReturnedLate(Tick tick) =>
@@ -92,18 +100,21 @@ internal sealed class TickAttempt : IEffect
         {
             WritesBeside++;
             // A strict election cannot wait to see whether a transaction of the tick follows.
-            if (_hasClaimed || (_unprotected.IsStrict && !isRepeatable)) ReportBeside(writer);
+            if (_hasClaimed || (_unprotected.IsStrict && !isRepeatable && _delegates == 0)) ReportBeside(writer);
             else _earlyWriters.Add(writer);
         }
     }
 
+    /// <summary>A fenced transaction without a tick declares the job safe to repeat, so its handlers may write while it runs.</summary>
+    public void CountDelegates(int change) => Interlocked.Add(ref _delegates, change);
+
     /// <summary>Call it for a write that has been reported for another reason, with the refusal if there is one.</summary>
-    public void OnReportedWrite(Exception? refusal)
+    public void OnReportedWrite(Exception? refusal, bool followsFailure = false)
     {
         lock (_gate)
         {
             WritesBeside++;
-            if (refusal is not null) Remember(refusal);
+            if (refusal is not null) Remember(refusal, followsFailure);
         }
     }
 
@@ -145,13 +156,17 @@ internal sealed class TickAttempt : IEffect
     /// <summary>Work that returns after a cancellation or a caught refusal may have left out a part of its effect.</summary>
     public void ThrowIfCannotCommit()
     {
+        ThrowIfRefused();
         if (_run.IsCancelled)
         {
             throw new OperationCanceledException(
                 $"The run of the tick {_tick} was cancelled or has ended, so the tick is not committed.", _lost);
         }
+    }
 
-        ThrowIfRefused();
+    public void ThrowIfRefused()
+    {
+        if (Volatile.Read(ref _refusal) is { } refusal) throw new InvalidOperationException(refusal.Message, refusal);
     }
 
     /// <summary>A filter must also see an exception if the work returns, but has not succeeded.</summary>
@@ -167,8 +182,8 @@ internal sealed class TickAttempt : IEffect
     /// <summary>Call it when the work has returned without an exception.</summary>
     private void OnReturned()
     {
-        if (_run.IsCancelled) return;
         ThrowIfRefused();
+        if (_run.IsCancelled) return;
         lock (_gate)
         {
             if (_outstanding is not [Commit missing, ..]) return;
@@ -188,21 +203,17 @@ internal sealed class TickAttempt : IEffect
             + "ExecuteOnceAsync saves only its own context, so register an interface in a way that returns that instance");
     }
 
-    private void ThrowIfRefused()
-    {
-        if (Volatile.Read(ref _refusal) is { } refusal) throw new InvalidOperationException(refusal.Message, refusal);
-    }
-
     private void ReportBeside(string writer)
     {
         string fix = (_hasClaimed, _hasCommitted) switch
         {
-            (false, _) => "Write inside ExecuteOnceAsync, or call ClaimOnceAsync first. If the write is meant to repeat, "
-                + "use ExecuteUnfencedAsync, or ExecuteFencedAsync in a job without a transaction for its tick",
+            (false, _) => "Write inside ExecuteOnceAsync, or call ClaimOnceAsync first. If the job is safe to repeat, "
+                + "write during ExecuteFencedAsync, or use AddTenure's AddJob, where its own transactions are fenced",
             (true, false) => "Write inside ExecuteOnceAsync with its context, or let this one join with SetDbConnection and "
-                + "UseTransaction. If the write is meant to repeat, use ExecuteUnfencedAsync",
+                + "UseTransaction, as all scopes do in AddTenure's AddAtomicJob. If the write is meant to repeat, call "
+                + "ExecuteFencedAsync inside ExecuteUnfencedAsync",
             (true, true) => "The tick is already committed. Move the write into ExecuteOnceAsync, or return if ClaimOnceAsync "
-                + "returns false. For bookkeeping, such as marking a message as sent, use ExecuteUnfencedAsync",
+                + "returns false. For bookkeeping, such as marking a message as sent, call ExecuteFencedAsync inside ExecuteUnfencedAsync",
         };
         Report(
             (Declaration, writer),
@@ -216,10 +227,14 @@ internal sealed class TickAttempt : IEffect
         throw refusal;
     }
 
-    private void Remember(Exception refusal)
+    /// <summary>Ends the run. Another attempt would repeat its mails and be refused again, unless a failure has led to the write.</summary>
+    private void Remember(Exception refusal, bool followsFailure = false)
     {
+        followsFailure |= _outstanding.Exists(commit => commit.Failure is not null);
+        if (_refusal is null && !followsFailure) _run.StopsRetries = true;
         _refusal ??= refusal;
         if (_hasCommitted) _unprotected.IncompleteTicks[_tick.Job] = (_tick.Time, refusal);
+        _run.Abort("a refusal of strict fencing");
     }
 
     /// <summary>The expected end of one transaction of the tick.</summary>

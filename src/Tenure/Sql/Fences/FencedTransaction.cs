@@ -37,7 +37,8 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     public async Task<T> RunAsync<T>(
         Func<DbConnection, DbTransaction, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
-        if (!HasTick) (token.Hosted?.Features.Find<IEffect>() ?? Attempt)?.OnWriteBeside(Writer, isRepeatable: true);
+        IEffect? effect = token.Hosted?.Features.Find<IEffect>() ?? Attempt;
+        if (!HasTick) effect?.OnWriteBeside(Writer, isRepeatable: true);
         TickAttempt.Commit? commit = HasTick ? Attempt?.Expect(connection) : null;
         try
         {
@@ -51,12 +52,16 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
             T result;
             FencedConnection state = FencedConnection.Of(connection);
             state.Working = this;
+            // Only an ORM shows whether the work writes.
+            if (Writer == nameof(SqlFence)) effect?.Features.Get<UncommittedWrites>().OnWrite(connection);
+            (effect as TickAttempt)?.CountDelegates(1);
             try
             {
                 result = await work(connection, transaction, cancellationToken);
             }
             finally
             {
+                (effect as TickAttempt)?.CountDelegates(-1);
                 state.Working = null;
             }
 

@@ -128,6 +128,9 @@ internal sealed class JobTrial
             Attempt attempt = await host.NextAttemptAsync();
             Attempts.Add(attempt);
             if (attempt.HasSucceeded || attempt.IsLastOfHost) return;
+            if (!attempt.IsFinal) continue;
+            if (left > 1 && !attempt.MustBeRefused) Report("attempts", $"{attempt} was the last, although nothing had to be refused.");
+            return;
         }
     }
 }

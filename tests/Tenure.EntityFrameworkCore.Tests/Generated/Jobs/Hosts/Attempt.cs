@@ -23,6 +23,9 @@ internal sealed class Attempt(JobHost host, Tick tick, FencingToken token, Cance
 
     public bool HasSucceeded { get; set; }
 
+    /// <summary>Whether Tenure has said that the tick gets no further attempt.</summary>
+    public bool IsFinal { get; set; }
+
     /// <summary>See <see cref="JobLimits.KeepsEarlyCommit"/>.</summary>
     public bool MayBePartial { get; set; }
 
@@ -44,7 +47,10 @@ internal sealed class Attempt(JobHost host, Tick tick, FencingToken token, Cance
 
     public bool HasOneRetriableFault => _faults == 1 && _isRetriable;
 
-    public bool MustBeRefused => Trial.Job.IsStrict && SideWrites.Any(write => !write.IsExempt);
+    /// <summary>A host also refuses the rerun of a tick that had committed before its refusal.</summary>
+    public bool MustBeRefused => Trial.Job.IsStrict && Trial.Attempts.TakeWhile(other => other != this)
+        .Where(earlier => earlier.Host == host && earlier.Tick.Time == tick.Time && earlier.HasWorked is not null)
+        .Append(this).Any(attempt => attempt.SideWrites.Any(write => !write.IsExempt));
 
     private JobTrial Trial => host.Trial;
 

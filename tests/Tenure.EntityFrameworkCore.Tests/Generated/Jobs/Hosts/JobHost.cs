@@ -20,7 +20,7 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
     private readonly StoppedCalendar _calendar = new(trial.Number);
     private readonly SkippingClock _clock = new();
     private readonly Channel<Attempt> _attempts = Channel.CreateUnbounded<Attempt>();
-    private readonly Channel<bool> _successes = Channel.CreateUnbounded<bool>();
+    private readonly Channel<(bool HasSucceeded, bool IsFinal)> _results = Channel.CreateUnbounded<(bool, bool)>();
     private IHost? _host;
     private Task? _stopped;
 
@@ -69,7 +69,7 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
     public async Task<Attempt> NextAttemptAsync()
     {
         Attempt attempt = await _attempts.Reader.ReadAsync();
-        attempt.HasSucceeded = await _successes.Reader.ReadAsync();
+        (attempt.HasSucceeded, attempt.IsFinal) = await _results.Reader.ReadAsync();
         return attempt;
     }
 
@@ -154,13 +154,14 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
     private void OnEvent(string category, EventId id, string text)
     {
         if (id.Name is "RunSucceeded" or "RunFailed" or "RunInterrupted")
-            _successes.Writer.TryWrite(id.Name == "RunSucceeded");
+            _results.Writer.TryWrite((id.Name == "RunSucceeded", text.Contains("will not be retried", StringComparison.Ordinal)));
     }
 
     private void OnWarning(string category, EventId id, string text)
     {
         trial.Note($"log: {text}");
         bool explainsFault = id.Name == "DelegateNotRetried" && trial.UsedFaults.Count > 0;
-        if (category == "Tenure.Dependencies" && !explainsFault) Warnings.Enqueue(text);
+        bool explainsRead = id.Name == "ReadMissesWrites" && _job.Statements.Any(each => each.Text == "a handler reads in its own scope");
+        if (category == "Tenure.Dependencies" && !explainsFault && !explainsRead) Warnings.Enqueue(text);
     }
 }
