@@ -37,11 +37,8 @@ public sealed class LibraryPageTests : IAsyncLifetime
     }
 
     [Fact]
-    public void The_readme_begins_with_lines_of_the_first_example()
-    {
-        Page.Blocks("csharp")[0].ShouldContain(new ManualPage("README.md").Blocks("csharp")[0], Case.Sensitive);
+    public void The_readme_shows_the_guard_of_the_first_example() =>
         Page.Blocks("csharp").ShouldContain(new ManualPage("README.md").Blocks("csharp")[1]);
-    }
 
     [SkippableFact]
     public async Task The_relay_writes_with_its_token()

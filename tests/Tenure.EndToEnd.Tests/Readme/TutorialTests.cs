@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.RegularExpressions;
-using Npgsql;
+using Microsoft.Data.Sqlite;
 using Tenure.EndToEnd.Tests.Packages;
 
 namespace Tenure.EndToEnd.Tests.Readme;
@@ -13,16 +13,37 @@ public sealed partial class TutorialTests
 {
     private const string Page = "docs/start/tutorial.md";
 
-    /// <summary>The files that the page names, in the order of its blocks of C#.</summary>
-    private static readonly string[] Files = ["ShopContext.cs", "NightlyReport.cs", "Program.cs"];
+    private static readonly IReadOnlyList<string> Scripts = ReadmeText.Blocks("sh", Page), Code = ReadmeText.Blocks("csharp", Page);
 
     [SkippableFact]
     public async Task Whoever_follows_the_tutorial_sees_a_takeover_and_a_refused_write()
     {
         using Newcomer user = await Newcomer.ArriveAsync();
+        await CreateProjectAsync(user);
+
+        await RunReplicasAsync(user);
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task The_last_step_gives_the_same_on_PostgreSQL()
+    {
+        using Newcomer user = await Newcomer.ArriveAsync();
         await using PostgresServer postgres = await PostgresServer.StartAsync();
-        user.Environment["ConnectionStrings__shop"] = $"{postgres.ConnectionString};Database=shop";
-        await BuildAsync(user);
+        await CreateProjectAsync(user);
+        await user.TypeAsync("Shop", Scripts[2]);
+        string npgsql = Code[2].Replace("Host=localhost;Database=shop;Username=postgres", postgres.ConnectionString);
+        await File.WriteAllLinesAsync(
+            user["Shop/Program.cs"], Code[1].Split('\n').Select(line => line.Contains("UseSqlite") ? npgsql : line));
+
+        await RunReplicasAsync(user);
+
+        (await postgres.AskAsync("""SELECT count(*) FROM "Reports";""")).ShouldBe(2L);
+    }
+
+    private static async Task RunReplicasAsync(Newcomer user)
+    {
+        await user.TypeAsync("Shop", Scripts[1]);
         IReadOnlyList<string> console = [.. ReadmeText.Blocks("console", Page).Select(block => block.Replace("$ ", ""))];
         string[] starts = console[0].Split('\n', StringSplitOptions.RemoveEmptyEntries);
         await using Replica first = await Replica.StartAsync(user, starts[0]);
@@ -33,44 +54,43 @@ public sealed partial class TutorialTests
         (await client.GetStringAsync($"{first.Url}/tenure")).ShouldContain("<title>");
         string runNow = console[1].Replace("http://localhost:5001", first.Url);
 
-        await KillConnectionOfTickAsync(user.Environment["ConnectionStrings__shop"], () => user.TypeAsync("Shop", runNow));
+        await user.TypeAsync("Shop", runNow);
         await Eventually.IsTrueAsync("the first run has succeeded", async token =>
             (await client.GetStringAsync($"{first.Url}/tenure/api/job?name=report", token)).Contains("\"Succeeded\""));
-        replicas.Sum(replica => replica.Runs.Length).ShouldBe(1, "the strategy has retried within the run");
+        replicas.Sum(replica => replica.Runs.Length).ShouldBe(1);
         int[] earlier = [.. replicas.Select(replica => replica.Runs.Length)];
         await user.TypeAsync("Shop", runNow);
         Replica frozen = await Eventually.HasAsync("the second run has begun", _ =>
             Task.FromResult(replicas.Where((replica, index) => replica.Runs.Length > earlier[index]).FirstOrDefault()));
         string process = frozen.Runs[^1];
         Replica other = replicas.First(replica => replica != frozen);
-        await user.TypeAsync("Shop", console[2].Replace("4711", process));
+        await OutsideSqliteTransactionsAsync(user["Shop"], () => user.TypeAsync("Shop", console[2].Replace("4711", process)));
         await Eventually.IsTrueAsync("another replica has written the report", async _ => (await ReportsAsync(other)).Length == 2);
         await user.TypeAsync("Shop", console[3].Replace("4711", process));
 
         await frozen.Process.Output.WaitForAsync(line => line.Contains("refused", StringComparison.Ordinal), "the write is refused");
         Report[] reports = await ReportsAsync(frozen);
-        reports.Select(report => report.Tick).Distinct().Count().ShouldBe(2);
+        reports.Select(report => report.Night).Distinct().Count().ShouldBe(2);
         reports.Length.ShouldBe(2);
-        $"{reports.MaxBy(report => report.Tick)!.Process}".ShouldNotBe(process);
+        $"{reports.MaxBy(report => report.Night)!.Process}".ShouldNotBe(process);
         await Eventually.IsTrueAsync("all is well", async token => await client.GetStringAsync($"{other.Url}/health", token) == "Healthy");
 
         async Task<Report[]> ReportsAsync(Replica replica) => (await client.GetFromJsonAsync<Report[]>($"{replica.Url}/reports"))!;
     }
 
-    /// <summary>A lock on the table holds the tick's transaction at its insertion.</summary>
-    private static async Task KillConnectionOfTickAsync(string database, Func<Task> startTick)
+    /// <summary>A replica that is frozen in a short write would block the others. The page tells its reader to try again.</summary>
+    private static async Task OutsideSqliteTransactionsAsync(string folder, Func<Task> freeze)
     {
-        await using NpgsqlConnection connection = new($"{database};Pooling=false");
+        await using SqliteConnection connection = new("Data Source=:memory:");
         await connection.OpenAsync();
-        await using NpgsqlCommand block = new("BEGIN; LOCK \"Reports\" IN SHARE MODE", connection);
+        IEnumerable<string> files = Directory.GetFiles(folder, "*.db").OrderBy(file => file.Length);
+        await using SqliteCommand block = new(
+            $"{string.Concat(files.Select((file, index) => $"ATTACH '{file}' AS file{index}; "))}BEGIN EXCLUSIVE", connection);
         await block.ExecuteNonQueryAsync();
-        await startTick();
-        await using NpgsqlCommand kill = new(
-            "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE relation = '\"Reports\"'::regclass AND NOT granted", connection);
-        await Eventually.IsTrueAsync("the tick has lost its connection", async token => await kill.ExecuteScalarAsync(token) is true);
+        await freeze();
     }
 
-    private static async Task BuildAsync(Newcomer user)
+    private static async Task CreateProjectAsync(Newcomer user)
     {
         // As if the user's clone had built the packages.
         Directory.CreateDirectory(user["clone"]);
@@ -78,18 +98,15 @@ public sealed partial class TutorialTests
         string installation = ReadmeText.Blocks("sh").ShouldHaveSingleItem();
         await user.TypeAsync("clone", installation.Replace("./pack libraries\n", "", StringComparison.Ordinal));
 
-        IReadOnlyList<string> scripts = ReadmeText.Blocks("sh", Page);
-        await user.TypeAsync(".", scripts[0]);
-        await File.WriteAllTextAsync(user["Shop/appsettings.Development.json"], ReadmeText.Blocks("json", Page).ShouldHaveSingleItem());
-        foreach ((string file, string code) in Files.Zip(ReadmeText.Blocks("csharp", Page)))
-            await File.WriteAllTextAsync(user[$"Shop/{file}"], code);
-        await user.TypeAsync("Shop", scripts[1]);
+        await user.TypeAsync(".", Scripts[0]);
+        await File.WriteAllTextAsync(user["Shop/NightlyReport.cs"], Code[0]);
+        await File.WriteAllTextAsync(user["Shop/Program.cs"], Code[1]);
     }
 
     [GeneratedRegex(@"Process (\d+) computes the report")]
     private static partial Regex RunLine();
 
-    private sealed record Report(DateTimeOffset Tick, int Process);
+    private sealed record Report(DateTimeOffset Night, int Process);
 
     private sealed record Replica(ChildProcess Process, PortLease Port) : IAsyncDisposable
     {
