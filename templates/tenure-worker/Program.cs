@@ -1,34 +1,30 @@
 // Start this program as often as you like. Each night at 02:30 UTC, one of the processes writes the report.
 //
-//     dotnet run -- provision      once: creates the database, with the fence and the guard
-//     dotnet run                   a worker
-//     dotnet run -- now            asks the running workers for a report now
+//     dotnet run                                    a worker; http://localhost:5080/tenure can run the job now
+//     dotnet run -- --urls http://localhost:5081    a second one
 
 using Microsoft.EntityFrameworkCore;
-using Tenure;
 using TenureWorker;
 
-var builder = Host.CreateApplicationBuilder(args);
-builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
+var builder = WebApplication.CreateBuilder(args);
+builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning).AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
+#if (!isPostgres)
+// For PostgreSQL, add the packages Tenure.Postgres and Npgsql.EntityFrameworkCore.PostgreSQL, and call UseNpgsql here.
+#endif
 builder.Services.AddDbContext<ReportContext>(options => options.UseSqlite("Data Source=reports.db"));
-var jobs = builder.Services.AddJobs("jobs")
-    .UseLocal()
-    .FenceDbContext<ReportContext>()
-    .WithStrictFencing();
 
-// Add a line for each further job. They share the backend and the fence.
-jobs.Add<Work>("report", "30 2 * * *", job => job.Attempts = 3);
+// Add a line for each further job: AddJob if it is safe to repeat, and AddAtomicJob if it must have exactly one effect.
+builder.Services.AddTenure<ReportContext>("jobs")
+#if (hasOwnBackend)
+    .ConfigureElections(election => election.UseLocal())
+#endif
+    .MigrateAtStartup()
+    .AddAtomicJob<Work>("report", "30 2 * * *", (work, tick, token) => work.RunAsync(tick.Time, token));
 
 // In the environment Development, a run survives ten minutes at a breakpoint. Elsewhere, this does nothing.
 builder.Services.AddTenureDebugging();
 
-using IHost host = builder.Build();
-if (args is ["provision"])
-{
-    using IServiceScope scope = host.Services.CreateScope();
-    await scope.ServiceProvider.GetRequiredService<ReportContext>().Database.EnsureCreatedAsync();
-    return;
-}
-
-if (args is ["now"]) await host.Services.GetRequiredService<JobSet>().GetJob("report").RunNowAsync();
-else await host.RunAsync();
+var app = builder.Build();
+// To have the page in other environments too, give it your operators' policy with RequireAuthorization.
+if (app.Environment.IsDevelopment()) app.MapTenure("/tenure");
+app.Run();

@@ -1,19 +1,14 @@
 using Microsoft.EntityFrameworkCore;
-using Tenure;
 
 namespace TenureWorker;
 
-/// <summary>The job. One process runs it for each tick of the schedule.</summary>
-internal sealed class Work(ReportContext context, ILogger<Work> logger) : IScheduledWork
+/// <summary>The job. All that it writes commits together, once for each night.</summary>
+internal sealed class Work(ReportContext context, ILogger<Work> logger)
 {
-    public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost)
+    public async Task RunAsync(DateTimeOffset night, CancellationToken cancellationToken)
     {
-        // This commits once for each tick, and is refused if another process leads by now.
-        await context.Database.ExecuteOnceAsync(tick, async cancellationToken =>
-        {
-            context.Reports.Add(new ReportRow { Text = $"the report of {tick.Time:u}, written by {leadership.Token.Holder}" });
-            await context.SaveChangesAsync(cancellationToken);
-        }, lost);
-        logger.LogInformation("Reports so far: {Count}", await context.Reports.CountAsync(lost));
+        context.Reports.Add(new ReportRow { Text = $"the report of {night:u}" });
+        await context.SaveChangesAsync(cancellationToken);
+        logger.LogInformation("Reports so far: {Count}", await context.Reports.CountAsync(cancellationToken));
     }
 }

@@ -16,26 +16,32 @@ public sealed class TemplateTests
         await user.TypeAsync("work", $"""
             {Install}
             dotnet new tenure-worker --output worker
-            dotnet run --project worker -- provision
+            dotnet build worker
             """);
 
-        await using ChildProcess worker = ChildProcess.Start(
-            "dotnet", ["bin/Debug/net10.0/worker.dll"], user.Environment, user["work/worker"]);
-        await worker.Output.WaitForAsync(line => line.Contains("Job set 'jobs'", StringComparison.Ordinal), "the start");
-        await user.TypeAsync("work/worker", "dotnet bin/Debug/net10.0/worker.dll now");
+        using PortLease port = PortLease.Take();
+        string url = $"http://127.0.0.1:{port.Number}";
+        string[] arguments = ["bin/Debug/net10.0/worker.dll", "--environment=Development", $"--urls={url}"];
+        await using ChildProcess worker = ChildProcess.Start("dotnet", arguments, user.Environment, user["work/worker"]);
+        await worker.Output.WaitForAsync(line => line.Contains("Application started", StringComparison.Ordinal), "the start");
+        await user.TypeAsync("work", $$"""curl --fail {{url}}/tenure/api/jobs/run --json '{"name":"report"}'""");
         await worker.Output.WaitForAsync(line => line.Contains("Reports so far: 1", StringComparison.Ordinal), "the report");
         await worker.Output.WaitForAsync(line => line.Contains("T02:30:00Z", StringComparison.Ordinal), "the next tick");
     }
 
-    [Fact]
+    [Theory]
     [Trait("Category", "Long")]
-    public async Task A_new_worker_compiles_for_another_backend()
+    [InlineData("postgres", "options.UseNpgsql(")]
+    [InlineData("kubernetes", "election.UseKubernetes()")]
+    public async Task A_new_worker_compiles_for_another_backend(string backend, string call)
     {
         using Newcomer user = await Newcomer.ArriveAsync();
         await user.TypeAsync("work", $"""
             {Install}
-            dotnet new tenure-worker --backend postgres --output worker
+            dotnet new tenure-worker --backend {backend} --output worker
             dotnet build worker
             """);
+
+        (await File.ReadAllTextAsync(user["work/worker/Program.cs"])).ShouldContain(call);
     }
 }
