@@ -1,23 +1,18 @@
-// Start as many of these as you like: each night at 02:30 UTC, one of them writes the report.
+// A report for each tenant, on SQLite. Start as many of these as you like: each night, each tenant gets exactly one.
+// Here a night lasts five seconds. For real nights, pass "30 2 * * *" instead of the interval.
 //
-//     dotnet run -- provision      once: sets up the fence in the folder `reports`
-//     dotnet run                   a worker; `dotnet run -- --etcd http://HOST:2379` where the server is elsewhere
-//     tenure schedule nightly-report --backend etcd --run-now
+//     dotnet run
 
-using NightlyReport;
-using Tenure;
-
-if (args is ["provision"])
-{
-    await FencedDirectory.ProvisionAsync("reports", scope: "nightly-report");
-    return;
-}
+using Microsoft.EntityFrameworkCore;
 
 HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
+builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
+builder.Services.AddDbContext<Shop>(options => options.UseSqlite("Data Source=shop.db"));
 
-builder.Services.AddFencedDirectory("reports");
-builder.Services.AddLeaderElection("nightly-report")
-    .UseEtcd(builder.Configuration["etcd"] ?? "http://127.0.0.1:2379")
-    .RunOnSchedule<ReportWriter>("30 2 * * *", job => job.Attempts = 3);
+builder.Services.AddTenure<Shop>("shop")
+    .MigrateAtStartup()
+    .SeedAtStartup<Shop>("tenants", version: "1", (shop, token) => shop.AddRangeAsync([new Tenant("acme"), new Tenant("globex")], token))
+    .UseTenants<Shop>(async (shop, token) => await shop.Tenants.Select(tenant => tenant.Id).ToListAsync(token))
+    .AddAtomicTenantJob<ReportWriter>("report", "@every 5s", (job, tenant, tick, token) => job.WriteAsync(tenant, tick.Time, token));
 
 await builder.Build().RunAsync();

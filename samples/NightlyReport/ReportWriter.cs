@@ -1,14 +1,23 @@
-using System.Text;
-using Tenure;
+using Microsoft.EntityFrameworkCore;
 
-namespace NightlyReport;
-
-/// <summary>The job. A repeated attempt replaces the same file, so it does no harm.</summary>
-internal sealed class ReportWriter(FencedDirectory reports) : IScheduledWork
+/// <summary>The job. A second run would add a second report, so it is atomic.</summary>
+internal sealed class ReportWriter(Shop shop, ILogger<ReportWriter> logger)
 {
-    public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost)
+    public async Task WriteAsync(string tenant, DateTimeOffset night, CancellationToken cancellationToken)
     {
-        byte[] report = Encoding.UTF8.GetBytes($"leader;tick\n{leadership.Token.Holder};{tick.Time:O}\n");
-        await reports.WriteAsync($"{tick.Time:yyyy-MM-dd}.csv", report, leadership.Token, lost); // The fence refuses a stale token.
+        int number = await shop.Reports.CountAsync(report => report.Tenant == tenant, cancellationToken) + 1;
+        shop.Reports.Add(new Report(0, tenant, number, night));
+        logger.LogInformation("Report {Number} of {Tenant}", number, tenant);
     }
 }
+
+internal sealed class Shop(DbContextOptions<Shop> options) : DbContext(options)
+{
+    public DbSet<Tenant> Tenants => Set<Tenant>();
+
+    public DbSet<Report> Reports => Set<Report>();
+}
+
+internal sealed record Tenant(string Id);
+
+internal sealed record Report(long Id, string Tenant, int Number, DateTimeOffset Night);

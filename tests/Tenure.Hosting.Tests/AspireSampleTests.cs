@@ -61,7 +61,7 @@ public sealed class AspireSampleTests
         }
     }
 
-    /// <summary>Aspire starts each of its four processes with the SDK, which takes long on a busy machine.</summary>
+    /// <summary>Aspire starts each of its processes with the SDK, which takes long on a busy machine.</summary>
     private static async Task<HashSet<int>> FindReplicasAsync(HttpClient client, ChildProcess appHost)
     {
         HashSet<int> replicas = [];

@@ -5,5 +5,7 @@ public sealed class NightlyJobTests(SharedPostgres shared) : PausedSampleSuite, 
 {
     protected override string Sample => "NightlyJob";
 
+    protected override bool NeedsProvisioning => false;
+
     protected override async Task<string[]> ArgumentsAsync() => ["--postgres", (await shared.Server).ConnectionString];
 }

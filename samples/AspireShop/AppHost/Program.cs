@@ -7,10 +7,8 @@
 IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(args);
 
 var database = builder.AddConnectionString("shop");
-var setup = builder.AddProject<Projects.Shop>("setup").WithArgs("setup").WithReference(database);
 builder.AddProject<Projects.Shop>("api")
     .WithReference(database)
-    .WaitForCompletion(setup)
     .WithHttpEndpoint(int.Parse(builder.Configuration["ShopPort"]!))
     .WithHttpHealthCheck("/health")
     .WithReplicas(3);

@@ -7,21 +7,14 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Services.AddOpenTelemetry().WithMetrics().WithTracing().UseOtlpExporter();
 
 builder.AddNpgsqlDbContext<ShopContext>("shop");
-builder.Services.AddLeaderElection("outbox").UsePostgres().FenceDbContext<ShopContext>().WithStrictFencing()
-    .RunWhileLeader<Relay>().ServeLeaderEndpoints();
-builder.Services.AddJobs("shop").UsePostgres().FenceDbContext<ShopContext>().WithStrictFencing()
-    .Add<Report>("report", "30 2 * * *");
-builder.Services.AddTenureDiagnostics();
+builder.Services.AddTenure<ShopContext>("shop")
+    .MigrateAtStartup()
+    .RunWhileLeader<Relay>("outbox")
+    .AddAtomicJob<Report>("report", "30 2 * * *", (job, token) => job.WriteAsync(token));
+builder.Services.AddLeaderElection("api").UsePostgres().ServeLeaderEndpoints();
 
 await using WebApplication app = builder.Build();
 app.MapTenure("/tenure");
-
-if (args is ["setup"])
-{
-    await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
-    await scope.ServiceProvider.GetRequiredService<ShopContext>().Database.EnsureCreatedAsync();
-    return;
-}
 
 app.MapHealthChecks("/health");
 app.MapGet("/replica", () => Environment.ProcessId);

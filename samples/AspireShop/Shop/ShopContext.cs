@@ -3,9 +3,6 @@ using Microsoft.EntityFrameworkCore;
 sealed class ShopContext(DbContextOptions<ShopContext> options) : DbContext(options)
 {
     public DbSet<Entry> Entries => Set<Entry>();
-
-    protected override void OnModelCreating(ModelBuilder modelBuilder) =>
-        modelBuilder.HasTenureTables(new() { Fences = ["outbox", "shop"] });
 }
 
 sealed class Entry

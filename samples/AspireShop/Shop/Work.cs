@@ -1,19 +1,19 @@
-using Microsoft.EntityFrameworkCore;
-using Tenure;
-
-sealed class Relay(ShopContext db) : ILeaderWork
+sealed class Relay(IServiceScopeFactory scopes) : BackgroundService
 {
-    public async Task RunAsync(Leadership leadership, CancellationToken cancellationToken)
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        db.Entries.Add(new Entry { Text = $"relay {leadership.Token.Number}" });
-        await db.SaveChangesAsync(cancellationToken);
-        await Task.Delay(Timeout.Infinite, cancellationToken);
+        await using AsyncServiceScope scope = scopes.CreateAsyncScope();
+        ShopContext db = scope.ServiceProvider.GetRequiredService<ShopContext>();
+        db.Entries.Add(new Entry { Text = $"relay {Environment.ProcessId}" });
+        await db.SaveChangesAsync(stoppingToken);
     }
 }
 
-sealed class Report(ShopContext db) : IScheduledWork
+sealed class Report(ShopContext db)
 {
-    public Task RunAsync(Tick tick, Leadership leadership, CancellationToken cancellationToken) =>
-        db.Database.ExecuteOnceAsync(
-            tick, async token => await db.Entries.AddAsync(new Entry { Text = $"report {tick.Time:O}" }, token), cancellationToken);
+    public async Task WriteAsync(CancellationToken cancellationToken)
+    {
+        db.Entries.Add(new Entry { Text = $"report {Environment.ProcessId}" });
+        await db.SaveChangesAsync(cancellationToken);
+    }
 }

@@ -17,11 +17,14 @@ public abstract class PausedSampleSuite : IDisposable
     /// <summary>The sample's folder and project.</summary>
     protected abstract string Sample { get; }
 
+    /// <summary>Whether the sample has a command that creates its fence.</summary>
+    protected virtual bool NeedsProvisioning => true;
+
     [SkippableFact]
     public async Task A_leader_that_was_paused_is_refused()
     {
         string[] place = await ArgumentsAsync();
-        (await Start(["provision", .. place]).WaitForExitAsync()).ShouldBe(0);
+        if (NeedsProvisioning) (await Start(["provision", .. place]).WaitForExitAsync()).ShouldBe(0);
         await PrepareAsync();
         ChildProcess paused = Start(["--pause", Pause, .. place]);
         await paused.Output.WaitForAsync(IsWritten, "the first leader writes");
@@ -56,5 +59,5 @@ public abstract class PausedSampleSuite : IDisposable
     private static async Task<int> ChildOfAsync(int parent) =>
         int.Parse((await Command.RunAsync(Installed.Program("pgrep", "procps"), ["--parent", $"{parent}"])).Text);
 
-    private static bool IsWritten(string line) => line.Contains("is written with token", StringComparison.Ordinal);
+    private static bool IsWritten(string line) => line.Contains(" is written", StringComparison.Ordinal);
 }
