@@ -138,7 +138,13 @@ public sealed class AddTenurePageTests : IDisposable
     private static async Task StartAsync(WebApplication app, params string[] jobs)
     {
         await app.StartAsync();
-        foreach (string job in jobs) await app.Services.GetRequiredService<JobSet>().GetJob(job).RunNowAsync();
+        JobSet set = app.Services.GetRequiredService<JobSet>();
+        // A tenant's job exists only after the list of tenants has been read.
+        foreach (string job in jobs)
+        {
+            await Eventually.IsTrueAsync(
+                $"'{job}' is requested", async _ => await Record.ExceptionAsync(() => set.GetJob(job).RunNowAsync()) is null);
+        }
     }
 
     /// <summary>Ignores further rows, because a real tick can fall into the test.</summary>

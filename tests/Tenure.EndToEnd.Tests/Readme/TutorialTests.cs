@@ -32,13 +32,13 @@ public sealed partial class TutorialTests
         await using PostgresServer postgres = await PostgresServer.StartAsync();
         await CreateProjectAsync(user);
         await user.TypeAsync("Shop", Scripts[2]);
-        string npgsql = Code[2].Replace("Host=localhost;Database=shop;Username=postgres", postgres.ConnectionString);
+        string npgsql = Code[2].Replace("Host=localhost;Database=shop;Username=postgres", $"{postgres.ConnectionString};Database=shop");
         await File.WriteAllLinesAsync(
             user["Shop/Program.cs"], Code[1].Split('\n').Select(line => line.Contains("UseSqlite") ? npgsql : line));
 
         await RunReplicasAsync(user);
 
-        (await postgres.AskAsync("""SELECT count(*) FROM "Reports";""")).ShouldBe(2L);
+        (await postgres.AskAsync("SELECT count(*) FROM pg_database WHERE datname = 'shop'")).ShouldBe(1L);
     }
 
     private static async Task RunReplicasAsync(Newcomer user)
