@@ -1,11 +1,13 @@
 using System.Data.Common;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
 /// <summary>A host of <c>AddTenure</c> with one job, which a test runs by hand.</summary>
 internal sealed class AtomicHost(Database database) : IAsyncDisposable
 {
+    private readonly LineLog _log = new(LogLevel.Warning);
     private IHost? _host;
 
     public string Name { get; } = $"job-{Guid.NewGuid():n}";
@@ -15,6 +17,9 @@ internal sealed class AtomicHost(Database database) : IAsyncDisposable
     /// <summary>Registers the context, and further services.</summary>
     public Action<IServiceCollection>? Register { get; init; }
 
+    /// <summary>The ids of all warnings and errors.</summary>
+    public IEnumerable<int> Warnings => _log.Ids;
+
     public IServiceProvider Services => _host!.Services;
 
     public WorkTester Tester => Services.GetRequiredService<WorkTester>();
@@ -23,6 +28,7 @@ internal sealed class AtomicHost(Database database) : IAsyncDisposable
     {
         await database.ResetAsync();
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Logging.AddProvider(_log).AddFilter("Microsoft", LogLevel.None);
         if (Register is null) builder.Services.AddDbContext<Shop>(options => database.Configure(options, retry: true));
         Register?.Invoke(builder.Services);
         TenureBuilder tenure = builder.Services.AddWorkTester().AddTenure<Shop>($"of-{Name}");

@@ -47,6 +47,7 @@ public abstract partial class AtomicJobTests(Database database)
 
         (failure?.GetType()).ShouldBe(fails ? typeof(FormatException) : null, failure?.ToString());
         (await database.ReadAsync()).ShouldBe(fails ? ["seed"] : ["seed", "job", "saw 2", "Dapper job", "own", "unsaved 5"]);
+        host.Warnings.ShouldBeEmpty();
     }
 
     [SkippableFact]

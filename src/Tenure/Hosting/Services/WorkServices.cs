@@ -144,7 +144,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         if ((_binding is null && election.FencesClient is null) || _requested.ContainsKey(node) || !_requested.TryAdd(node, true)) return;
         if (ClientOf(node.Type) is { } client)
         {
-            bool isFenced = election.FencesClient?.Invoke(node.Type) == true;
+            bool isFenced = election.FencesClient?.Invoke(node.Type) == true || (node.Key is null && _binding?.CanBind(node.Type) == true);
             if (!isFenced && Unprotected.IsFirst(client)) Logger.DataSourceNotFenced(election.Name, client.Name);
             return;
         }
@@ -174,7 +174,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// <summary>Many singletons of .NET, EF Core and Tenure take a provider, and none of them writes the application's data.</summary>
     private bool IsInfrastructure(Type type) =>
         type.Assembly == typeof(WorkServices).Assembly || type.Namespace?.Split('.')[0] is "System" or "Microsoft" or "Npgsql"
-        || _binding?.GetType().Assembly == type.Assembly;
+        || host.GetKeyedService<IServiceBinding>(election.Name)?.GetType().Assembly == type.Assembly;
 
     private bool NeedsConstruction(ServiceNode node)
     {
