@@ -145,8 +145,7 @@ public sealed partial class LeaderElectionBuilder
 
     internal void AddFilter(WorkFilter filter) => Update(Registration with { Filters = [.. Registration.Filters, filter] });
 
-    /// <inheritdoc cref="Registration.FencesClient"/>
-    internal void FenceClients(Func<Type, bool> isFenced) => Update(Registration with { FencesClient = isFenced });
+    internal void OnConnectionFence() => Update(Registration with { HasConnectionFence = true });
 
     /// <summary>Gives the candidate the address that a function finds, unless its options have one.</summary>
     internal void UseDefaultAddress(Func<IServiceProvider, Uri?> find) => Update(Registration with { FindAddress = find });

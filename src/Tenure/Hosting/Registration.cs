@@ -31,8 +31,8 @@ internal sealed record Registration(string Name)
     /// <summary>Whether <see cref="UnprotectedWrites"/> are refused.</summary>
     public bool IsStrict { get; init; }
 
-    /// <summary>Whether the works have a fence for a type of data source or connection. The others cause a warning.</summary>
-    public Func<Type, bool>? FencesClient { get; init; }
+    /// <summary>Whether the works have a fence that they call with connections of their own.</summary>
+    public bool HasConnectionFence { get; init; }
 
     /// <summary>Whether further elections share the backend's options, beside those of the workload.</summary>
     public bool HasSiblings { get; init; }

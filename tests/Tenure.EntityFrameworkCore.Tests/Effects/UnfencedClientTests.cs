@@ -1,6 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Logging;
 using MySqlConnector;
 using Npgsql;
 
@@ -62,6 +63,25 @@ public sealed class UnfencedClientTests(BillingDatabase database)
         database.Warnings.ShouldBeEmpty();
     }
 
+    [SkippableTheory]
+    [InlineData(typeof(DbDataSource), 0)]
+    [InlineData(typeof(DbConnection), 0)]
+    [InlineData(typeof(IDbConnection), 0)]
+    [InlineData(typeof(NpgsqlDataSource), 1)]
+    public async Task In_AddTenure_only_a_type_of_the_driver_causes_one(Type service, int warnings)
+    {
+        LineLog log = Leader.NewDependencyLog();
+        IServiceCollection services = AddClients(new ServiceCollection()).AddSingleton<ILoggerProvider>(log).AddWorkTester();
+        string name = await database.ResetAsync();
+        services.AddDbContext<Billing>(database.Configure).AddTenure<Billing>(name)
+            .AddJob<Tenant>("job", "@daily", (job, _) => Task.FromResult(job.Services.GetRequiredService(service)));
+        await using ServiceProvider host = services.BuildServiceProvider();
+
+        await host.GetRequiredService<WorkTester>().RunJobAsync("job");
+
+        log.Texts.Count().ShouldBe(warnings);
+    }
+
     private IServiceCollection AddClients(IServiceCollection services) => services
         .AddSingleton(_ => NpgsqlDataSource.Create(database.ConnectionString))
         .AddKeyedSingleton("reports", (_, _) => NpgsqlDataSource.Create(database.ConnectionString))
@@ -83,9 +103,9 @@ public sealed class UnfencedClientTests(BillingDatabase database)
         public DbConnection Create() => source.CreateConnection();
     }
 
-    private sealed class Tenant(IServiceProvider services)
+    private sealed record Tenant(IServiceProvider Services)
     {
-        public NpgsqlDataSource Source => services.GetRequiredKeyedService<NpgsqlDataSource>("reports");
+        public NpgsqlDataSource Source => Services.GetRequiredKeyedService<NpgsqlDataSource>("reports");
     }
 
     private sealed record Repository(Billing Context, Connections Connections);

@@ -141,16 +141,16 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// <summary>Logs the unfenced data sources and connections that a work gets with a service, except those of its contexts.</summary>
     public void WarnOfClients(ServiceNode node)
     {
-        if ((_binding is null && election.FencesClient is null) || _requested.ContainsKey(node) || !_requested.TryAdd(node, true)) return;
+        if (_binding is null || election.HasConnectionFence || _requested.ContainsKey(node) || !_requested.TryAdd(node, true)) return;
         if (ClientOf(node.Type) is { } client)
         {
-            bool isFenced = election.FencesClient?.Invoke(node.Type) == true || (node.Key is null && _binding?.CanBind(node.Type) == true);
+            bool isFenced = node.Key is null && _binding.CanBind(node.Type);
             if (!isFenced && Unprotected.IsFirst(client)) Logger.DataSourceNotFenced(election.Name, client.Name);
             return;
         }
 
         Type type = node.Implementation ?? node.Instance?.GetType() ?? node.Type;
-        if (node.Items is null && (IsInfrastructure(type) || _binding?.Covers(type) == true)) return;
+        if (node.Items is null && (IsInfrastructure(type) || _binding.Covers(type))) return;
         // The factory of a singleton has asked the host's provider, so only its result's constructors show what it has got.
         IEnumerable<ServiceNode> parts = node.Items ?? node.Construction?.Arguments.OfType<ServiceNode>()
             ?? (node.IsSingleton ? ParametersOf(type, node.Key).Where(part => part.Descriptor is not null) : []);

@@ -43,7 +43,7 @@ public static class SqlLeaderElectionBuilderExtensions
         builder.Services.AddKeyedSingleton(name, (_, _) => fence.Value);
         builder.Services.AddSingleton(_ => fence.Value.Dumps);
         builder.Services.TryAddTransient(Resolve);
-        builder.FenceClients(_ => true);
+        builder.OnConnectionFence();
         GuardRefusals.Watch();
         if (options?.PerTenant == true) return builder.WithFence(_ => fence.Value.WithoutDatabase());
         return builder.WithFence(services => fence.Value.Over(dataSource(services) ?? throw new InvalidOperationException(
