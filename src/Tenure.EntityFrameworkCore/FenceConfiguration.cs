@@ -1,6 +1,5 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
-using Microsoft.EntityFrameworkCore.Storage;
 using Tenure.Application;
 
 namespace Tenure.EntityFrameworkCore;
@@ -31,8 +30,6 @@ internal sealed class FenceConfiguration<TContext>(FencedContexts contexts, IEnu
         ((IDbContextOptionsBuilderInfrastructure)optionsBuilder).AddOrUpdateExtension(new FailureCleanupExtension());
         EntityFrameworkInternals.TrackConstruction(optionsBuilder);
         EntityFrameworkInternals.OrderInterceptors(optionsBuilder);
-        if (!_fences.HasAtomicRuns) return;
-        optionsBuilder.AddInterceptors(new AtomicInterceptor(_fences))
-            .ReplaceService<IRelationalTransactionFactory, RelationalTransactionFactory, SavepointTransaction.Factory>();
+        if (_fences.HasAtomicRuns) optionsBuilder.AddInterceptors(new AtomicInterceptor(_fences));
     }
 }

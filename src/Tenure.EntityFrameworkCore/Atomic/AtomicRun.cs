@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -24,19 +25,29 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             return;
         }
 
-        AtomicTransaction atomic = new(scope, Participant.DriverConnectionOf(owner), tick);
-        // The owner's interceptors prepare the session when it opens the connection.
-        run.Features.Get<Participants>().Latest = owner.ContextId;
-        IRelationalConnection connection = owner.GetService<IRelationalConnection>();
-        await connection.OpenAsync(lost);
+        Participants all = run.Features.Get<Participants>();
+        all.PreparesSessions = ConnectionFence.HasSessionSetup(owner);
+        IRelationalConnection holder = owner.GetService<IRelationalConnection>();
+        // The context's interceptors may choose the database, and the schema of the fence.
+        bool wasClosed = await holder.OpenAsync(lost);
+        DbConnection connection = (holder.DbConnection as WorkConnection)?.Driver ?? holder.DbConnection;
         try
         {
-            await atomic.RunAsync(() => new AtomicRun(owner).ExecuteAsync(RunAndSaveAsync), step is null ? null : step.RunAsync, lost);
+            await new AtomicTransaction(scope, connection, tick).RunAsync(LendAndRunAsync, step is null ? null : step.RunAsync, lost);
         }
         finally
         {
-            run.Features.Get<Participants>().LeaveAll();
-            await connection.CloseAsync();
+            foreach (Participant participant in all.Present.Keys) participant.Leave();
+            await holder.CloseAsync();
+            if (wasClosed) await connection.CloseAsync();
+        }
+
+        // From here on, the owner opens and closes only its wrapper, like the other contexts.
+        async Task LendAndRunAsync()
+        {
+            Participant.Join(ContextFences.Of(owner), owner);
+            if (all.PreparesSessions && Providers.Find(owner)!.HasUsers) await holder.CloseAsync();
+            await new AtomicRun(owner).ExecuteAsync(RunAndSaveAsync);
         }
 
         // A tick that commits without its changes would never run again.
@@ -45,7 +56,10 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             await work();
             foreach (DbContext context in NearbyContexts.Of(run).All.Append(owner).Distinct().Where(NearbyContexts.HasState).ToList())
             {
-                if (context == owner || scope.GetService(context.GetType()) == context) await context.SaveChangesAsync(lost);
+                if (context != owner && scope.GetService(context.GetType()) != context) continue;
+                if (Participant.Of(context)?.Connection.HasRolledBack == true && context.ChangeTracker.HasChanges())
+                    throw AtomicTransaction.Of(run)!.Refuse($"return with unsaved changes in {context.GetType().Name} after a rollback");
+                await context.SaveChangesAsync(lost);
             }
         }
     }

@@ -55,9 +55,9 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
         Type type = context.GetType();
         WorkServices host = scope.Services;
         if (context.ContextId.Lease > 0) WarnOfDependency(type, host);
-        // A context joins when it creates its connection, which may be for Dapper, before any other event.
-        if (context.ContextId.Lease > 1 && AtomicTransaction.Of(WorkConnection.EffectOf(scope))?.IsOpen == true)
-            EntityFrameworkInternals.ForgetConnection(context);
+        // Dapper may use a connection that exists already, before any event of EF Core.
+        if (AtomicTransaction.Of(WorkConnection.EffectOf(scope)) is not null && EntityFrameworkInternals.MayHaveConnection(context))
+            Participant.Join(ContextFences.Of(context), context);
         // The state is available without running OnConfiguring, which may need a tenant that the work has yet to set.
         if (ContextState.Find(context)?.Owner is not null) return context;
         if (!mayBeShared) ContextOwnership.TieToCaller(context, context.ContextId);

@@ -1,7 +1,5 @@
-using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Diagnostics;
 using Tenure.Jobs;
 using Tenure.Startup;
 
@@ -36,6 +34,9 @@ internal sealed class ContextState
 
     /// <summary>The run of a job in which the context was resolved, if any.</summary>
     public TickAttempt? Attempt { get; }
+
+    /// <summary>That run, or the data step.</summary>
+    public IEffect? Effect => Owner is null ? null : (IEffect?)StepTransaction.Of(Owner.Token) ?? Attempt;
 
     /// <summary>Null if no delegate has failed, or a later one has committed on a clean tracker.</summary>
     public Leftovers? Leftovers { get; set; }
@@ -82,17 +83,14 @@ internal sealed class ContextState
     /// <summary>Whether <c>ExecuteUnfencedAsync</c> is running.</summary>
     public bool IsUnfenced { get; set; }
 
-    /// <summary>Its part in the transaction of an atomic run, if it has one now.</summary>
+    /// <summary>Null unless an atomic run is using it.</summary>
     public Participant? Participant { get; set; }
 
-    /// <summary>Call it after each command, also a failed one. Returns the command's own transaction, which the caller ends.</summary>
-    public static CommandTransaction? EndCommand(CommandEventData eventData, DbDataReader? reader = null)
+    public static CommandTransaction? TakeCommandTransaction(DbContext? context)
     {
-        if (Find(eventData.Context) is not { } state) return null;
-        state.Participant?.Atomic.Exit(eventData.Command, reader);
-        CommandTransaction? own = state.CommandTransaction;
+        if (Find(context) is not { CommandTransaction: { } current } state) return null;
         state.CommandTransaction = null;
-        return own;
+        return current;
     }
 
     public static ContextState? Find(DbContext? context) =>

@@ -53,17 +53,12 @@ internal static class EntityFrameworkInternals
         where TContext : DbContext => factory.GetType() == typeof(DbContextFactory<TContext>);
 
     /// <summary>The public way would dispose of the former connection, and forget its connection string or data source.</summary>
-    public static void ReplaceConnection(IRelationalConnection of, DbConnection? connection) => Connection!.SetValue(of, connection);
+    public static void ReplaceConnection(IRelationalConnection of, DbConnection connection) => Connection!.SetValue(of, connection);
 
-    /// <summary>Makes a pooled context create its connection again, if it has one of its own that is closed.</summary>
-    public static void ForgetConnection(DbContext context)
-    {
-        if (Services!.GetValue(context) is null || !context.Database.IsRelational()) return;
-        IRelationalConnection connection = context.GetService<IRelationalConnection>();
-        bool isOwn = RelationalOptionsExtension.Extract(context.GetService<IDbContextOptions>()).Connection is null;
-        if (isOwn && Connection!.GetValue(connection) is DbConnection { State: System.Data.ConnectionState.Closed })
-            ReplaceConnection(connection, null);
-    }
+    /// <summary>Whether a pool has used the context before, or its options have a connection. This does not configure it.</summary>
+    public static bool MayHaveConnection(DbContext context) => context.ContextId.Lease > 1
+        || ((DbContextOptions)Options!.GetValue(context)!).Extensions
+            .Any(each => each is RelationalOptionsExtension { Connection: not null });
 
     public static bool IsDisposed(RelationalTransaction transaction) => (bool)Disposed!.GetValue(transaction)!;
 

@@ -39,9 +39,10 @@ internal sealed partial class LeaderContext(
     public static LeaderContext Require(DbContext context, string method)
     {
         string name = context.GetType().Name;
-        ContextFences? fences = ContextFences.Of(context);
-        if (fences is not null && Participant.Join(fences, context) is { } participant) throw participant.Atomic.Refuse($"call {method}");
-        return fences?.Find(context) ?? throw new InvalidOperationException(
+        LeaderContext? leader = ContextFences.Of(context)?.Find(context);
+        if (AtomicTransaction.Of(leader?.Effect ?? ContextState.Find(context)?.Effect) is { IsOpen: true } atomic)
+            throw atomic.Refuse($"call {method}");
+        return leader ?? throw new InvalidOperationException(
             $"{name} is not fenced here. Call {method} in the leader work of an election with FenceDbContext<{name}>().");
     }
 

@@ -46,7 +46,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         Commit(eventData, result);
 
     public override DbDataReader ReaderExecuted(DbCommand command, CommandExecutedEventData eventData, DbDataReader result) =>
-        ContextState.EndCommand(eventData, result) is { } transaction
+        ContextState.TakeCommandTransaction(eventData.Context) is { } transaction
             ? ContextState.Find(eventData.Context)!.LastReader = new CommittingReader(result, transaction)
             : result;
 
@@ -64,7 +64,6 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     private T Fence<T>(DbCommand command, CommandEventData eventData, T result)
     {
-        if (Participant.Of(eventData.Context) is { } participant) Synchronously.Run(() => participant.EnterAsync(command, eventData));
         LeaderContext? leader = fences.Find(eventData.Context);
         if (WriteCheck.For(command, eventData, leader) is { } check) Synchronously.Run(() => check.RunAsync(default));
         if (leader is null) return result;
@@ -80,7 +79,6 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     private async ValueTask<T> FenceAsync<T>(DbCommand command, CommandEventData eventData, T result, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        if (Participant.Of(eventData.Context) is { } participant) await participant.EnterAsync(command, eventData);
         LeaderContext? leader = fences.Find(eventData.Context);
         if (WriteCheck.For(command, eventData, leader) is { } check) await check.RunAsync(cancellationToken);
         if (leader is null) return result;
@@ -140,7 +138,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     private static T Commit<T>(CommandEventData eventData, T result)
     {
-        using CommandTransaction? transaction = ContextState.EndCommand(eventData);
+        using CommandTransaction? transaction = ContextState.TakeCommandTransaction(eventData.Context);
         transaction?.Commit();
         return result;
     }
@@ -148,7 +146,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     private static async ValueTask<T> CommitAsync<T>(CommandEventData eventData, T result, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        await using CommandTransaction? transaction = ContextState.EndCommand(eventData);
+        await using CommandTransaction? transaction = ContextState.TakeCommandTransaction(eventData.Context);
         if (transaction is not null) await transaction.CommitAsync(cancellationToken);
         return result;
     }

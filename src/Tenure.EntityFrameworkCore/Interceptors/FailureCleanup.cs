@@ -59,8 +59,7 @@ internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterce
         if (eventData is CommandErrorEventData { Exception: DbException error } && state.MarkedBy is { } leader)
             ReportIfDueToFence(leader, eventData, error);
         state.FencedTransactionId = null;
-        state.Participant?.Atomic.OnError();
-        return ContextState.EndCommand(eventData);
+        return ContextState.TakeCommandTransaction(eventData.Context);
     }
 
     /// <summary>The application still gets the driver's exception, so the fix is in the log and in the health check.</summary>

@@ -12,9 +12,8 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
     public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
         if (eventData.Context is not { } context) return result;
-        if (fences.HasAtomicRuns && Participant.Join(fences, context) is { } participant)
+        if (fences.HasAtomicRuns && Participant.Join(fences, context) is not null)
         {
-            participant.Atomic.ThrowIfInScope();
             // With a savepoint of its own, a failed save does not abort the run's transaction.
             context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
             return result;

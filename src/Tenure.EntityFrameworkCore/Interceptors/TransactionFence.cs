@@ -97,7 +97,7 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     /// </summary>
     private static DbConnection? ConnectionToClose(DbContext? context)
     {
-        if (context?.Database.GetDbConnection() is not { } connection || Participant.Of(context) is not null) return null;
+        if (context?.Database.GetDbConnection() is not { } connection) return null;
         if (FencedTransaction.On(connection) is null)
         {
             CheckedTransaction.OnEnded(connection);

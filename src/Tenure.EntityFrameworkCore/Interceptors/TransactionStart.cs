@@ -45,7 +45,7 @@ internal sealed class TransactionStart(ContextFences fences) : DbTransactionInte
         if (connection != context.Database.GetDbConnection()) throw leader.CannotMigrate();
         TransactionKind kind = EntityFrameworkInternals.IsSaving(context) ? TransactionKind.Implicit : TransactionKind.Explicit;
         // EF Core would wrap a later refusal, and on SQLite this transaction would first wait for the tick's or the step's.
-        if (kind == TransactionKind.Implicit) AtomicTransaction.Of(leader.Effect)?.OnWriteBeside(context.GetType().Name);
+        if (kind == TransactionKind.Implicit) AtomicTransaction.Of(leader.Effect)?.OnWriteBeside("a context");
         if (kind == TransactionKind.Implicit) leader.Effect?.OnWriteBeside(context.GetType().Name, isRepeatable: false);
 
         ContextTransaction? owned = leader.State.StartingTransaction;

@@ -17,6 +17,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     {
         if (eventData.Context is not { } context) return null;
         ContextState? state = ContextState.Find(context);
+        if (state?.Participant is not null) return ForAtomicRun(command, eventData, state);
         if ((state?.Owner ?? Leadership.Current)?.Token is not { } token) return null;
         if (eventData.CommandSource is CommandSource.SaveChanges) UnsavedChanges.OnSaving(context);
         if (UnprotectedWrites.AreIntended || state?.IsUnfenced == true) return null;
@@ -47,7 +48,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         }
 
         if (AtomicTransaction.Of(effect) is { HasCommitted: false } atomic)
-            return new(command, eventData, () => atomic.OnWriteBeside(name), onRead: null);
+            return new(command, eventData, () => atomic.OnWriteBeside($"a {name}"), onRead: null);
         bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal)
             && command.CommandText.Contains($"'{Uri.EscapeDataString(token.Scope)}'", StringComparison.Ordinal);
         // A step refuses a write beside its transaction, whether that is fenced or not.
@@ -76,6 +77,12 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         if (await WritesAsync(cancellationToken)) report();
         else onRead?.Invoke();
     }
+
+    /// <summary>The context's connection checks all else. SQLite ignores the statements that protect a rebuilt table's children.</summary>
+    private static WriteCheck? ForAtomicRun(DbCommand command, CommandEventData eventData, ContextState state) =>
+        eventData.CommandSource == CommandSource.Migrations && Writes.MayWrite(command, eventData)
+            ? throw AtomicTransaction.Of(state.Effect ?? TickAttempt.Current)!.Refuse("change the schema with a migration")
+            : null;
 
     /// <summary>Strict fencing allows such a read too, because it may concern other rows.</summary>
     private static void WarnOfRead(FencingToken token, string work, string context)

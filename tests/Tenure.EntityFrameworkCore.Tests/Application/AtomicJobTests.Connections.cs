@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Dapper;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -42,6 +43,21 @@ public abstract partial class AtomicJobTests
         {
             using (ExecutionContext.SuppressFlow()) return Task.Run(database.ReadAsync);
         }
+    }
+
+    [SkippableFact]
+    public async Task The_write_of_a_reader_that_is_left_open_commits_as_without_Tenure()
+    {
+        await using AtomicHost host = new(database) { IsAtomic = false };
+
+        await host.RunAsync(async job =>
+        {
+            using DataTable table = new();
+            table.Load(await job.Connection.ExecuteReaderAsync("SELECT text FROM orders"));
+            await job.Connection.ExecuteReaderAsync($"{Insert}; SELECT 1", new { text = $"after {table.Rows[0][0]}" });
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "after seed"]);
     }
 
     private static async Task WriteAsync(Code job, string way, string text)

@@ -53,6 +53,30 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
     }
 
     [SkippableFact]
+    public async Task A_context_cannot_use_a_TransactionScope()
+    {
+        await using AtomicHost host = new(Database);
+
+        await AssertRefusedAsync(host, "TransactionScope", async job =>
+        {
+            using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+            await job.PublishAsync(handler => handler.Shop.AddOrderAsync("scope"));
+        });
+    }
+
+    [SkippableFact]
+    public async Task A_connection_with_other_session_settings_is_refused()
+    {
+        await using AtomicHost host = new(Database);
+
+        await AssertRefusedAsync(host, "differ in 'Timezone'", job =>
+        {
+            job.Connection.ConnectionString += ";Application Name=other;Timezone=Europe/Berlin";
+            return job.PublishAsync(_ => job.Connection.ExecuteScalarAsync("SELECT current_date"));
+        });
+    }
+
+    [SkippableFact]
     public async Task Each_context_has_the_session_that_its_interceptor_prepares()
     {
         await using AtomicHost host = new(Database)
@@ -69,9 +93,11 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
                 return WriteTenantAsync(handler.Shop);
             });
             await WriteTenantAsync(job.Shop);
+            job.Services.GetRequiredService<SessionTenant>().Name = "next";
+            await WriteTenantAsync(job.Shop);
         });
 
-        (await Database.ReadAsync()).ShouldBe(["seed", "other", "default"]);
+        (await Database.ReadAsync()).ShouldBe(["seed", "other", "default", "next"]);
 
         static Task WriteTenantAsync(Shop shop) =>
             shop.Database.ExecuteSqlRawAsync("INSERT INTO orders (text) VALUES (current_setting('app.tenant'))");
@@ -92,16 +118,28 @@ public sealed class MariaAtomicJobTests(MariaDatabase database) : AtomicJobTests
     [SkippableFact]
     public Task Another_isolation_level_is_refused() => AssertLevelIsRefusedAsync();
 
-    [SkippableTheory]
-    [InlineData("cannot run TRUNCATE")]
-    [InlineData("the driver's connection")]
-    public async Task A_change_of_the_schema_and_a_command_without_the_transaction_are_refused(string reason)
+    [SkippableFact]
+    public async Task A_change_of_the_schema_is_refused()
     {
         await using AtomicHost host = new(Database);
 
-        await AssertRefusedAsync(host, reason, job => reason == "cannot run TRUNCATE"
-            ? job.Connection.ExecuteAsync("TRUNCATE orders")
-            : job.Shop.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders"));
+        await AssertRefusedAsync(host, "cannot run TRUNCATE", job => job.Connection.ExecuteAsync("TRUNCATE orders"));
+    }
+
+    [SkippableFact]
+    public async Task No_statement_follows_a_procedure_that_has_committed()
+    {
+        await using AtomicHost host = new(Database);
+        await host.StartAsync(async job =>
+        {
+            await job.Connection.ExecuteAsync("CALL commits()");
+            await job.Shop.AddOrderAsync("after");
+        });
+        await using (Shop shop = Database.Open()) await shop.Database.ExecuteSqlRawAsync("CREATE PROCEDURE commits() COMMIT");
+
+        (await Should.ThrowAsync<InvalidOperationException>(host.Tester.RunJobAsync(host.Name))).Message.ShouldContain("a procedure");
+
+        (await Database.ReadAsync()).ShouldBe(["seed"]);
     }
 
     [SkippableFact]

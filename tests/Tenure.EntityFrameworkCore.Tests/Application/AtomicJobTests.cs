@@ -110,10 +110,10 @@ public abstract partial class AtomicJobTests(Database database)
     [InlineData("COMMIT", "cannot run COMMIT")]
     [InlineData("Dapper's COMMIT", "cannot run COMMIT")]
     [InlineData("open reader", "commands that overlap")]
-    [InlineData("scope", "TransactionScope")]
     [InlineData("Dapper's scope", "TransactionScope")]
     [InlineData("own context", "is not from the container")]
-    [InlineData("driver's transaction", "the driver's connection")]
+    [InlineData("cast", "to the driver's class")]
+    [InlineData("migration", "with a migration")]
     [InlineData("fenced", "cannot call ExecuteFencedAsync")]
     public async Task What_cannot_join_fails_the_run_for_good_even_if_it_is_caught(string way, string reason)
     {
@@ -124,10 +124,10 @@ public abstract partial class AtomicJobTests(Database database)
             "COMMIT" => job.Shop.Database.ExecuteSqlRawAsync("COMMIT"),
             "Dapper's COMMIT" => job.Connection.ExecuteAsync("DELETE FROM orders; COMMIT"),
             "open reader" => WriteWhileReadingAsync(job),
-            "scope" => InScopeAsync(() => job.PublishAsync(handler => handler.Shop.AddOrderAsync("scope"))),
             "Dapper's scope" => InScopeAsync(() => job.Connection.ExecuteAsync(Insert, new { text = "scope" })),
             "own context" => database.Open().AddOrderAsync("own"),
-            "driver's transaction" => job.Shop.Database.GetDbConnection().BeginTransactionAsync().AsTask(),
+            "cast" => ((Npgsql.NpgsqlConnection)job.Shop.Database.GetDbConnection()).OpenAsync(),
+            "migration" => job.Shop.GetService<IRelationalDatabaseCreator>().CreateTablesAsync(),
             _ => job.Shop.Database.ExecuteFencedAsync(_ => Task.CompletedTask),
         });
 
@@ -146,29 +146,86 @@ public abstract partial class AtomicJobTests(Database database)
         }
     }
 
-    [SkippableFact]
-    public async Task A_rollback_never_takes_the_write_of_another_context_with_it()
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_rollback_never_takes_the_write_of_another_context_with_it(bool toSavepoint)
     {
         await using AtomicHost host = new(database);
 
         await AssertRefusedAsync(host, "another context or connection has written", async job =>
         {
             await using IDbContextTransaction item = await job.Shop.Database.BeginTransactionAsync();
-            await job.Shop.AddOrderAsync("item");
+            await item.CreateSavepointAsync("item");
+            await job.Shop.Database.GetDbConnection().ExecuteAsync(Insert, new { text = "item" }, item.GetDbTransaction());
             await job.PublishAsync(log => log.Shop.AddOrderAsync("the item has failed"));
+            if (!toSavepoint) return;
+            await item.RollbackToSavepointAsync("item");
+            await item.CommitAsync();
         });
     }
 
     [SkippableFact]
-    public async Task A_connection_that_the_job_closes_fails_the_run()
+    public async Task The_contexts_connection_and_transaction_cannot_end_the_jobs()
     {
         await using AtomicHost host = new(database);
 
-        await AssertRefusedAsync(host, "its connection was closed", async job =>
+        await Should.ThrowAsync<FormatException>(host.RunAsync(async job =>
         {
-            await job.Shop.Database.GetDbConnection().CloseAsync();
-            await job.PublishAsync(handler => handler.Shop.AddOrderAsync("reopened"));
+            await job.PublishAsync(async unitOfWork =>
+            {
+                await using DbTransaction transaction = (await unitOfWork.Shop.Database.BeginTransactionAsync()).GetDbTransaction();
+                await unitOfWork.Shop.AddOrderAsync("unit of work");
+                await transaction.CommitAsync();
+            });
+            await using (DbConnection connection = job.Shop.Database.GetDbConnection())
+                await connection.ExecuteAsync(Insert, new { text = "Dapper" });
+            (await job.Shop.Orders.CountAsync()).ShouldBe(3);
+            throw new FormatException();
+        }));
+
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
+    public async Task Changes_that_a_rollback_has_abandoned_are_not_saved_at_the_end()
+    {
+        await using AtomicHost host = new(database);
+
+        InvalidOperationException refusal = await Should.ThrowAsync<InvalidOperationException>(host.RunAsync(async job =>
+        {
+            await using IDbContextTransaction transaction = await job.Shop.Database.BeginTransactionAsync();
+            (await job.Shop.Orders.SingleAsync()).Text = "abandoned";
+        }));
+
+        refusal.Message.ShouldContain("unsaved changes in Shop after a rollback");
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_context_can_use_the_transaction_of_the_containers_connection(bool isAtomic)
+    {
+        await using AtomicHost host = new(database) { IsAtomic = isAtomic };
+
+        await host.RunAsync(async job =>
+        {
+            await job.Connection.OpenAsync();
+            foreach (string text in (string[])["rolled back", "committed"])
+            {
+                await using DbTransaction transaction = await job.Connection.BeginTransactionAsync();
+                await job.PublishAsync(async handler =>
+                {
+                    handler.Shop.Database.SetDbConnection(job.Connection);
+                    await handler.Shop.Database.UseTransactionAsync(transaction);
+                    await handler.Shop.AddOrderAsync(text);
+                });
+                if (text == "committed") await transaction.CommitAsync();
+            }
         });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "committed"]);
     }
 
     [SkippableFact]
@@ -199,7 +256,7 @@ public abstract partial class AtomicJobTests(Database database)
             {
                 await job.PublishAsync(handler =>
                 {
-                    (used = handler.Shop).Database.GetDbConnection().ShouldBeSameAs(job.Shop.Database.GetDbConnection());
+                    (used = handler.Shop).Database.GetDbConnection().ExecuteScalar<int>("SELECT count(*) FROM orders").ShouldBe(2);
                     return Task.CompletedTask;
                 });
             }

@@ -85,6 +85,20 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     public object? Instantiate(ServiceNode node) => node.Factory is not { } factory ? Construct(node.Construction!)
         : services.IsDatabaseAccess(node) ? new FactoryProvider(this).Call(factory) : factory(ServiceProvider);
 
+    /// <summary>Disposes of the service with the scope, before those that were created earlier.</summary>
+    public void Track(object service)
+    {
+        lock (_gate)
+        {
+            // The scope may have ended while the service was being created.
+            if (_isDisposed) (service as IDisposable)?.Dispose();
+            ThrowIfDisposed();
+            DisposalSlot slot = container.ServiceProvider.GetRequiredService<DisposalSlot>();
+            slot.Fill(service);
+            (_disposables ??= []).Push(slot);
+        }
+    }
+
     public void Dispose()
     {
         TakeDisposables();
@@ -154,19 +168,6 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
         Array list = Array.CreateInstance(type.GenericTypeArguments[0], items.Length);
         for (int index = 0; index < items.Length; index++) list.SetValue(Resolve(items[index]), index);
         return list;
-    }
-
-    private void Track(object service)
-    {
-        lock (_gate)
-        {
-            // The scope may have ended while the service was being created.
-            if (_isDisposed) (service as IDisposable)?.Dispose();
-            ThrowIfDisposed();
-            DisposalSlot slot = container.ServiceProvider.GetRequiredService<DisposalSlot>();
-            slot.Fill(service);
-            (_disposables ??= []).Push(slot);
-        }
     }
 
     /// <summary>Returns the newest first, so that a service ends before its dependencies.</summary>

@@ -1,8 +1,5 @@
 using System.Data;
 using System.Data.Common;
-using System.Transactions;
-using Tenure.Jobs;
-using IsolationLevel = System.Data.IsolationLevel;
 
 namespace Tenure;
 
@@ -11,7 +8,7 @@ namespace Tenure;
 /// connection. What cannot be a part of it fails the run, even if the run catches the error: see docs/dev/adr/0086.
 /// </summary>
 /// <param name="scope">The run's scope.</param>
-/// <param name="connection">It is not open yet, and has the run's tenant.</param>
+/// <param name="connection">It leads to the database of the run's tenant.</param>
 /// <param name="tick">Null for a seed.</param>
 internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection, Tick? tick)
     : FencedTransaction(WorkConnection.FenceOf(scope), connection, scope.Leadership.Token, tick, IsolationLevel.Unspecified)
@@ -19,12 +16,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     /// <summary>How long the end waits for a command of a task that the run has left behind.</summary>
     private static readonly TimeSpan LastCommandTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>How the drivers reject a call on this connection that would succeed on one of its own.</summary>
-    private static readonly string[] DriverRefusals =
-        ["is already in progress", "is already in use", "may not be nested", "nested transactions", "connection's active transaction"];
-
     private readonly Lock _gate = new();
-    private readonly DatabaseIdentity _identity = DatabaseIdentity.Of(connection, ProviderOf(scope, connection));
     private (object Command, TaskCompletionSource Ended)? _running;
     private DbDataReader? _lastReader;
     private InvalidOperationException? _refusal;
@@ -42,8 +34,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     public Savepoints Savepoints => field ??= new(this);
 
-    /// <summary>Whether further contexts and connections join.</summary>
-    public bool IsOpen => !_hasWorkEnded;
+    /// <summary>Whether the transaction has yet to commit or roll back.</summary>
+    public bool IsOpen { get; private set; } = true;
 
     public bool HasCommitted { get; private set; }
 
@@ -54,38 +46,51 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     /// <param name="work">The application's code.</param>
     /// <param name="storeVersion">For a seed, runs the work unless its version is stored, and stores that.</param>
     /// <param name="lost">The run's token.</param>
-    public Task RunAsync(
-        Func<Task> work, Func<SqlFence, DbTransaction, Func<Task>, CancellationToken, Task>? storeVersion, CancellationToken lost) =>
-        RunAsync(
-            async (_, transaction, _) =>
-            {
-                Transaction = transaction;
-                await (storeVersion?.Invoke(WorkConnection.FenceOf(scope), transaction, () => WorkAsync(work), lost) ?? WorkAsync(work));
-                return true;
-            },
-            lost);
+    public async Task RunAsync(
+        Func<Task> work, Func<SqlFence, DbTransaction, Func<Task>, CancellationToken, Task>? storeVersion, CancellationToken lost)
+    {
+        if (Provider.IsExperimental) throw Refuse($"run on {Provider.Products[0]}");
+        try
+        {
+            await RunAsync(RunInTransactionAsync, lost);
+        }
+        finally
+        {
+            IsOpen = false;
+        }
 
-    public bool CanJoin(DbConnection other) => IsOpen && (other == Connection || DatabaseIdentity.Of(other, Provider) == _identity);
+        async Task<bool> RunInTransactionAsync(DbConnection _, DbTransaction transaction, CancellationToken cancellationToken)
+        {
+            Transaction = transaction;
+            await (storeVersion?.Invoke(WorkConnection.FenceOf(scope), transaction, () => WorkAsync(work), lost) ?? WorkAsync(work));
+            return true;
+        }
+    }
+
+    /// <summary>Whether a connection leads to the run's database. If so, it must work on the run's session.</summary>
+    public bool CanJoin(DbConnection other, string connectionString)
+    {
+        if (other.GetType() != Connection.GetType()) return false;
+        (bool isSamePlace, string? conflict) = ConnectionSettings.Compare(Connection, connectionString);
+        return conflict is null ? isSamePlace : throw Refuse($"use connections that differ in '{conflict}'");
+    }
+
+    /// <summary>Returns a connection that stands for this transaction, if the given one leads to its database.</summary>
+    public WorkConnection Wrap(DbConnection own) => new(own, scope);
 
     /// <summary>Call it before a write of the run on another connection. After the commit, that is an ordinary write.</summary>
     public void OnWriteBeside(string writer)
     {
         if (HasCommitted || UnprotectedWrites.AreIntended) return;
-        throw Refuse(IsOpen
-            ? $"write with {writer}, which has another database, user or search path, or is not from the container"
-            : $"write with {writer} after its transaction has been rolled back");
-    }
-
-    /// <summary>A scope may belong to one thread alone, so call this on the application's.</summary>
-    public void ThrowIfInScope()
-    {
-        if (System.Transactions.Transaction.Current is not null) throw Refuse($"use a {nameof(TransactionScope)}");
+        throw Refuse(_hasWorkEnded
+            ? $"write with {writer} after it has failed"
+            : $"write with {writer} that has another database or search path, or is not from the container");
     }
 
     /// <summary>Gives a command of the application the connection, until <see cref="Exit"/>.</summary>
     /// <param name="command">It is about to run.</param>
     /// <param name="code">Its text as from <see cref="StatementText.CodeOf"/>, if the application has written it.</param>
-    /// <param name="writer">The context or connection that it writes for; null if it only reads.</param>
+    /// <param name="writer">The connection that it writes for; null if it only reads.</param>
     public async Task EnterAsync(DbCommand command, string code, object? writer)
     {
         CallerContext.Leave();
@@ -94,6 +99,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         if (verb is not null) throw Refuse($"run {verb}, which would end its transaction early");
         await TakeTurnAsync(command, checksFirst: true);
         command.Transaction = Transaction;
+        // A procedure may commit.
+        if (command.CommandType != CommandType.Text || code.Contains("CALL", StringComparison.OrdinalIgnoreCase)) _mayBeAborted = true;
         if (writer is not null) Savepoints.OnWrite(writer);
     }
 
@@ -109,8 +116,6 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             ended.SetResult();
         }
     }
-
-    public void OnError() => _mayBeAborted = true;
 
     /// <summary>Runs a statement about savepoints, in a turn of its own.</summary>
     /// <param name="choose">Returns the statement, or null if none is needed.</param>
@@ -140,10 +145,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         {
             if (_refusal is not null) return new(_refusal.Message, _refusal.InnerException);
             _isRefusalFinal = isFinal;
-            return _refusal = new(
-                $"{subject} cannot {action}, so nothing of it is committed: change that, or register it with {other} "
-                + "if it is safe to repeat.",
-                cause);
+            return _refusal = new($"{subject} cannot {action}: change that, or register it with {other} if it is safe to repeat.", cause);
         }
     }
 
@@ -152,12 +154,6 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         await base.CommitAsync(transaction);
         HasCommitted = true;
     }
-
-    private static SqlProvider ProviderOf(WorkScope scope, DbConnection connection) =>
-        WorkConnection.FenceOf(scope).Row(connection, scope.Leadership.Token).Provider is { IsExperimental: false } provider
-            ? provider
-            : throw new NotSupportedException(
-                "Atomic jobs and seeds need PostgreSQL, MySQL, MariaDB or SQLite: use AddJob or RunAtStartup.");
 
     private async Task WorkAsync(Func<Task> work)
     {
@@ -171,7 +167,6 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             await TakeTurnAsync(this, checksFirst: true);
             _hasWorkEnded = true;
             Exit(this);
-            if (Connection.State != ConnectionState.Open) throw Aborted(cause: null);
         }
         catch (Exception exception) when (_isRefusalFinal)
         {
@@ -195,13 +190,12 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         }
     }
 
-    /// <summary>Sees each error in the run's flow, also those of commands on the driver's own connection.</summary>
+    /// <summary>Sees each error in the run's flow, also one that a reader throws, or that the code catches.</summary>
     private string? Notice(Exception error)
     {
-        if (error is DbException) OnError();
-        bool isOfDriver = error is DbException or InvalidOperationException;
-        if (isOfDriver && DriverRefusals.Any(text => error.Message.Contains(text, StringComparison.OrdinalIgnoreCase)))
-            Refuse("use the driver's connection in this way, unlike the container's DbConnection", cause: error);
+        if (error is DbException) _mayBeAborted = true;
+        if (error is InvalidCastException && error.Message.Contains($"'{nameof(Tenure)}.", StringComparison.Ordinal))
+            Refuse("cast its connection, transaction or command to the driver's class, as bulk imports do", cause: error);
         return null;
     }
 
@@ -244,10 +238,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         }
         catch (Exception exception) when (exception is DbException or InvalidOperationException)
         {
-            throw Aborted(exception);
+            throw Refuse(
+                "go on after a caught error has aborted its transaction, or a procedure has ended it", isFinal: false, exception);
         }
     }
-
-    private InvalidOperationException Aborted(Exception? cause) =>
-        Refuse("go on after an error that has aborted its transaction, or after its connection was closed", isFinal: false, cause);
 }

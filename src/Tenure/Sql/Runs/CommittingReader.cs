@@ -1,5 +1,7 @@
 using System.Collections;
+using System.Data;
 using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Tenure;
 
@@ -86,6 +88,7 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction t
 
     public override double GetDouble(int ordinal) => reader.GetDouble(ordinal);
 
+    [return: DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicFields | DynamicallyAccessedMemberTypes.PublicProperties)]
     public override Type GetFieldType(int ordinal) => reader.GetFieldType(ordinal);
 
     public override float GetFloat(int ordinal) => reader.GetFloat(ordinal);
@@ -121,6 +124,8 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction t
 
     public override long GetChars(int ordinal, long dataOffset, char[]? buffer, int bufferOffset, int length) =>
         reader.GetChars(ordinal, dataOffset, buffer, bufferOffset, length);
+
+    public override DataTable? GetSchemaTable() => reader.GetSchemaTable();
 
     public override IEnumerator GetEnumerator() => new DbEnumerator(this);
 

@@ -18,13 +18,21 @@ internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBin
     public object Bind(ServiceNode node, object service, WorkScope scope) => (IsConnection(node.Type) && node.Key is null, service) switch
     {
         (true, WorkConnection or WorkDataSource) => service,
-        (true, DbConnection connection) => new WorkConnection(connection, scope),
+        (true, DbConnection connection) => Wrap(connection, scope, node.IsSingleton),
         (true, DbDataSource source) => new WorkDataSource(source, scope),
         _ => contexts?.Bind(node, service, scope) ?? service,
     };
 
     private static bool IsConnection(Type type) =>
         type == typeof(DbConnection) || type == typeof(IDbConnection) || type == typeof(DbDataSource);
+
+    /// <summary>The scope's end closes what the work has left open in the wrapper, before the container disposes of the connection.</summary>
+    private static WorkConnection Wrap(DbConnection connection, WorkScope scope, bool isShared)
+    {
+        WorkConnection wrapper = new(connection, scope);
+        if (!isShared) scope.Track(wrapper);
+        return wrapper;
+    }
 
     private sealed class WorkDataSource(DbDataSource driver, WorkScope scope) : DbDataSource
     {

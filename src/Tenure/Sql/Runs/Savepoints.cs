@@ -18,17 +18,11 @@ internal sealed class Savepoints(AtomicTransaction atomic)
 
     public bool HasAny => _open.Count > 0;
 
-    /// <summary>Returns the newest transaction of this owner, or else the newest of all.</summary>
-    public NestedTransaction? Find(object owner) => (_open.FindLast(each => each.Of.Owner == owner) ?? _open.LastOrDefault())?.Of;
-
-    /// <param name="owner">The context or connection whose commands are in the transaction.</param>
-    /// <param name="connection">What the transaction shows as its connection.</param>
-    /// <param name="level">What the application has asked for.</param>
-    public async Task<NestedTransaction> BeginAsync(object owner, DbConnection connection, IsolationLevel level)
+    public async Task<NestedTransaction> BeginAsync(WorkConnection connection, IsolationLevel level)
     {
         if (level != IsolationLevel.Unspecified && !atomic.Provider.IsDefaultLevel(level))
             throw atomic.Refuse($"begin a transaction with the isolation level {level}");
-        NestedTransaction transaction = new(this, owner, connection, atomic.Transaction);
+        NestedTransaction transaction = new(this, connection, atomic.Transaction);
         await SaveAsync(transaction, name: null);
         return transaction;
     }
@@ -98,10 +92,11 @@ internal sealed class Savepoints(AtomicTransaction atomic)
 }
 
 /// <summary>A transaction of an atomic run's code. Its commit keeps its writes for the run's commit.</summary>
-internal sealed class NestedTransaction(Savepoints savepoints, object owner, DbConnection connection, DbTransaction driver)
+internal sealed class NestedTransaction(Savepoints savepoints, WorkConnection connection, DbTransaction driver)
     : WorkTransaction(connection, driver)
 {
-    public object Owner => owner;
+    /// <summary>Without Tenure, the commands on this connection would be in the transaction.</summary>
+    public object Owner { get; } = connection.Driver;
 
     public override Task SaveAsync(string savepointName, CancellationToken cancellationToken = default) =>
         savepoints.SaveAsync(this, savepointName);

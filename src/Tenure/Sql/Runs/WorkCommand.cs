@@ -31,7 +31,12 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
 
     protected override DbParameterCollection DbParameterCollection => _driver.Parameters;
 
-    protected override DbTransaction? DbTransaction { get; set; }
+    /// <remarks>The connection knows its transaction. An interceptor gets the one that fits the driver's connection.</remarks>
+    protected override DbTransaction? DbTransaction
+    {
+        get => connection.Atomic?.Transaction ?? CheckedTransaction.OpenOn(connection.Driver);
+        set => _ = value;
+    }
 
     public override void Cancel() => _driver.Cancel();
 
@@ -63,11 +68,8 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
         base.Dispose(disposing);
     }
 
-    private bool IsInScope()
-    {
-        connection.Atomic?.ThrowIfInScope();
-        return System.Transactions.Transaction.Current is not null;
-    }
+    /// <summary>A scope may belong to the application's thread alone.</summary>
+    private static bool IsInScope() => System.Transactions.Transaction.Current is not null;
 
     private T Run<T>(Func<CommandBehavior, T> execute, CommandBehavior behavior)
     {
@@ -80,21 +82,29 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
     {
         CallerContext.Leave();
         AtomicTransaction? atomic = connection.Atomic;
-        bool closes = atomic is null && (ownsConnection || behavior.HasFlag(CommandBehavior.CloseConnection));
+        if (typeof(T) == typeof(int) && connection.TryRunSavepointAsync(CommandText) is { } savepoint)
+        {
+            await savepoint;
+            return default!;
+        }
+
         if (ownsConnection) await connection.OpenAsync(cancellationToken);
+        bool closes = ownsConnection || behavior.HasFlag(CommandBehavior.CloseConnection);
+        // The session of an atomic run stays open.
+        if (closes && atomic is not null) closes = connection.AppearsOpen = false;
         _driver.CommandText = CommandText;
         CommandTransaction? own = null;
         DbDataReader? reader = null;
         try
         {
-            own = await connection.PrepareAsync(_driver, Transaction, isInScope, closes ? connection.CloseAsync : null, cancellationToken);
+            own = await connection.PrepareAsync(_driver, isInScope, closes ? connection.CloseAsync : null, cancellationToken);
             // The commit has to precede the close.
             T result = await execute(closes && own is null
                 ? behavior | CommandBehavior.CloseConnection
                 : behavior & ~CommandBehavior.CloseConnection);
             reader = result as DbDataReader;
             if (own is null) return result;
-            if (reader is not null) return (T)(object)new CommittingReader(reader, own);
+            if (reader is not null) return (T)(object)(connection.LastReader = new CommittingReader(reader, own));
             await own.CommitAsync(cancellationToken);
             return result;
         }

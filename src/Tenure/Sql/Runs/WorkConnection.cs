@@ -7,26 +7,40 @@ using Tenure.Jobs;
 namespace Tenure;
 
 /// <summary>
-/// What a work of <c>AddTenure</c> gets in place of the container's connection. In an atomic run, it stands for that run's
-/// transaction. Elsewhere each of its transactions is fenced, and a command outside one gets its own.
+/// What a work of <c>AddTenure</c> gets in place of the container's connection, and what the contexts of an atomic run have. In
+/// such a run, it stands for the run's transaction. Elsewhere each of its transactions is fenced, and so is each single command.
 /// </summary>
 internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbConnection
 {
     private WorkTransaction? _transaction;
     private bool? _canJoin;
 
-    /// <summary>The application's own connection. An atomic run never opens it.</summary>
+    /// <summary>The application's own connection. It stays closed while this one stands for an atomic transaction.</summary>
     public DbConnection Driver => driver;
 
     /// <summary>The atomic transaction that this connection stands for, if any.</summary>
     public AtomicTransaction? Atomic =>
-        AtomicTransaction.Of(EffectOf(scope)) is { IsOpen: true } atomic && (_canJoin ??= atomic.CanJoin(driver)) ? atomic : null;
+        AtomicTransaction.Of(EffectOf(scope)) is { IsOpen: true } atomic && (_canJoin ??= atomic.CanJoin(driver, driver.ConnectionString))
+            ? atomic
+            : null;
+
+    /// <summary>What the application sees in an atomic run. So EF Core still lets its interceptors prepare each session.</summary>
+    public bool AppearsOpen { get; set; } = driver.State == ConnectionState.Open;
+
+    public bool HasRolledBack => _transaction is { HasEnded: true, HasCommitted: false };
+
+    /// <summary>The rows of the last command that has a transaction of its own.</summary>
+    public CommittingReader? LastReader { get; set; }
 
     [AllowNull]
     public override string ConnectionString
     {
         get => driver.ConnectionString;
-        set => (driver.ConnectionString, _canJoin) = (value, null);
+        set
+        {
+            if (Atomic is not { } atomic || atomic.Connection != driver) (driver.ConnectionString, _canJoin) = (value, null);
+            else if (!atomic.CanJoin(driver, value ?? "")) throw atomic.Refuse("move its own context to another database");
+        }
     }
 
     public override string Database => driver.Database;
@@ -35,7 +49,8 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
 
     public override string ServerVersion => (Atomic?.Connection ?? driver).ServerVersion;
 
-    public override ConnectionState State => Atomic is null ? driver.State : ConnectionState.Open;
+    public override ConnectionState State =>
+        Atomic is null ? driver.State : AppearsOpen ? ConnectionState.Open : ConnectionState.Closed;
 
     private FencingToken Token => scope.Leadership.Token;
 
@@ -50,22 +65,31 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
     public override void Open()
     {
         if (Atomic is null) driver.Open();
+        AppearsOpen = true;
     }
 
-    public override Task OpenAsync(CancellationToken cancellationToken) =>
-        Atomic is null ? driver.OpenAsync(cancellationToken) : Task.CompletedTask;
+    public override Task OpenAsync(CancellationToken cancellationToken)
+    {
+        AppearsOpen = true;
+        return Atomic is null ? driver.OpenAsync(cancellationToken) : Task.CompletedTask;
+    }
 
+    /// <summary>Without Tenure, the write of a reader that is still open would have been committed.</summary>
     public override void Close()
     {
+        LastReader?.Close();
         _transaction?.Dispose();
-        if (Atomic is null) driver.Close();
+        AppearsOpen = false;
+        if (driver.State != ConnectionState.Closed && Atomic is null) driver.Close();
     }
 
     public override async Task CloseAsync()
     {
         CallerContext.Leave();
+        if (LastReader is not null) await LastReader.CloseAsync();
         if (_transaction is not null) await _transaction.DisposeAsync();
-        if (Atomic is null) await driver.CloseAsync();
+        AppearsOpen = false;
+        if (driver.State != ConnectionState.Closed && Atomic is null) await driver.CloseAsync();
     }
 
     public override async ValueTask DisposeAsync()
@@ -81,14 +105,28 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
         driver.ChangeDatabase(databaseName);
     }
 
+    public override void EnlistTransaction(System.Transactions.Transaction? transaction)
+    {
+        if (Atomic is not { } atomic) driver.EnlistTransaction(transaction);
+        else if (transaction is not null) throw atomic.Refuse("use a TransactionScope");
+    }
+
+    /// <summary>In an atomic run, a statement about a savepoint follows the rules of its transaction. Returns null for any other.</summary>
+    public Task? TryRunSavepointAsync(string text) => (_transaction, TransactionStatements.FindSavepoint(text)) switch
+    {
+        (NestedTransaction { HasEnded: false } open, ("SAVEPOINT", string name)) => open.SaveAsync(name),
+        (NestedTransaction { HasEnded: false } open, ("ROLLBACK", string name)) => open.RollbackAsync(name),
+        (NestedTransaction { HasEnded: false } open, ("RELEASE", string name)) => open.ReleaseAsync(name),
+        _ => null,
+    };
+
     /// <summary>Makes the driver's command safe to run. Returns the transaction to commit after it, if it has got its own.</summary>
     /// <param name="command">The driver's command.</param>
-    /// <param name="named">The transaction that the application has given it.</param>
     /// <param name="isInScope">Whether the application's thread has a <c>TransactionScope</c>.</param>
     /// <param name="afterwards">Follows the end of the returned transaction.</param>
     /// <param name="cancellationToken">Cancels the check.</param>
     public async Task<CommandTransaction?> PrepareAsync(
-        DbCommand command, DbTransaction? named, bool isInScope, Func<Task>? afterwards, CancellationToken cancellationToken)
+        DbCommand command, bool isInScope, Func<Task>? afterwards, CancellationToken cancellationToken)
     {
         SqlProvider provider = Fence.Row(driver, Token).Provider;
         string text = command.CommandText;
@@ -96,9 +134,9 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
         bool writes = command.CommandType != CommandType.Text || StatementText.Writes(text, provider.HasBackslashEscapes);
         if (Atomic is { } atomic)
         {
-            object owner = named is null or WorkTransaction ? driver : atomic.Savepoints.Find(driver)?.Owner ?? driver;
+            if (isInScope) throw atomic.Refuse("use a TransactionScope");
             if (command.Connection != atomic.Connection) command.Connection = atomic.Connection;
-            await atomic.EnterAsync(command, code, writes ? owner : null);
+            await atomic.EnterAsync(command, code, writes ? driver : null);
             return null;
         }
 
@@ -148,7 +186,7 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
         CallerContext.Leave();
         if (_transaction is { HasEnded: false }) throw new InvalidOperationException("The connection already has a transaction.");
         return _transaction = Atomic is { } atomic
-            ? await atomic.Savepoints.BeginAsync(driver, this, isolationLevel)
+            ? await atomic.Savepoints.BeginAsync(this, isolationLevel)
             : new OwnTransaction(this, await BeginAsync(isolationLevel, TransactionKind.Explicit, cancellationToken));
     }
 
@@ -182,7 +220,7 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
                 $"The DbConnection cannot write, because it belongs to the leadership {Token}, which is over.");
         }
 
-        AtomicTransaction.Of(EffectOf(scope))?.OnWriteBeside($"a {nameof(DbConnection)}");
+        AtomicTransaction.Of(EffectOf(scope))?.OnWriteBeside("a connection");
     }
 
     private sealed class OwnTransaction(WorkConnection owner, DbTransaction begun) : WorkTransaction(owner, begun)

@@ -9,15 +9,15 @@ internal abstract class WorkTransaction(DbConnection connection, DbTransaction d
     /// <summary>The transaction that its commands run in.</summary>
     public DbTransaction Driver => driver;
 
-    public DbConnection ShownConnection { get; set; } = connection;
-
     public bool HasEnded { get; private set; }
+
+    public bool HasCommitted { get; private set; }
 
     public override IsolationLevel IsolationLevel => driver.IsolationLevel;
 
     public override bool SupportsSavepoints => true;
 
-    protected override DbConnection? DbConnection => HasEnded ? null : ShownConnection;
+    protected override DbConnection? DbConnection => HasEnded ? null : connection;
 
     public override void Commit() => Synchronously.Run(() => CommitAsync());
 
@@ -57,6 +57,7 @@ internal abstract class WorkTransaction(DbConnection connection, DbTransaction d
         try
         {
             await EndAsync(commits);
+            HasCommitted = commits;
         }
         finally
         {

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Tenure;
 
 /// <summary>Finds raw SQL that controls transactions itself, and would give a wrong result inside a fenced one.</summary>
-/// <remarks>Each method takes the result of <see cref="StatementText.CodeOf"/>.</remarks>
+/// <remarks>The parameter <c>code</c> is the result of <see cref="StatementText.CodeOf"/>.</remarks>
 internal static partial class TransactionStatements
 {
     private const RegexOptions Sql = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace;
@@ -29,6 +29,11 @@ internal static partial class TransactionStatements
     /// <summary>Returns the first statement before which MariaDB and MySQL commit, or null. It misses those in procedures.</summary>
     public static string? FindImplicitCommit(string code) => VerbOf(ImplicitCommit().Match(code));
 
+    /// <summary>Returns the first word, in capitals, and the name of a command that is one statement about a savepoint.</summary>
+    public static (string Verb, string Name)? FindSavepoint(string text) => Savepoint().Match(text) is { Success: true } statement
+        ? (VerbOf(statement)!.ToUpperInvariant(), statement.Groups["name"].Value)
+        : null;
+
     private static string? VerbOf(Match statement) => statement.Success ? statement.Groups["verb"].Value : null;
 
     [GeneratedRegex(
@@ -41,6 +46,11 @@ internal static partial class TransactionStatements
 
     [GeneratedRegex($@"{Start}(?<verb>COMMIT|ABORT|END|ROLLBACK(?!(\s+\w+)?\s+TO\b))\b", Sql)]
     private static partial Regex End();
+
+    [GeneratedRegex(
+        """^\s* ((?<verb>SAVEPOINT) | ((?<verb>ROLLBACK)\s+TO | (?<verb>RELEASE))(\s+SAVEPOINT)?) \s+ (?<name>[^;]+?) [\s;]*\z""",
+        Sql)]
+    private static partial Regex Savepoint();
 
     /// <summary>SQL Server needs no separator between statements.</summary>
     [GeneratedRegex(@"\b(COMMIT(?<!\bON\s+COMMIT)|ROLLBACK|ABORT)\b | ;\s*END\b | \bautocommit\s*=\s*(1|ON)\b", Sql)]
