@@ -103,7 +103,7 @@ public sealed class FencedContextTests
                 .AddJob<Shop>("plain", "@daily", (shop, tick, token) => shop.Orders.ExecuteDeleteAsync(token))
                 .AddAtomicJob<Shop>("atomic", "@daily", (shop, token) => shop.Orders.ExecuteDeleteAsync(token))
                 .RunForEachTenant<Shop>("imports", (shop, tenant, token) => shop.SaveChangesAsync(token))
-                .AddFilter((run, next) => next())
+                .AddFilter((run, next) => next(run))
                 .ConfigureElections(election => election.UseInMemory());
         }
 
