@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using Tenure.Application;
 using Tenure.Groups;
 using Tenure.Jobs;
 using Tenure.Protocols.Groups;

@@ -1,4 +1,7 @@
+using System.Data.Common;
 using System.Globalization;
+using Dapper;
+using Npgsql;
 
 namespace Tenure.EntityFrameworkCore.Tests.Application;
 
@@ -32,6 +35,7 @@ public abstract class DatabaseTests<TServer>(TServer server) : IClassFixture<TSe
 
     /// <summary>Each host in turn runs beside the one before it, and then alone.</summary>
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Replicas_of_the_released_calls_and_of_AddTenure_share_their_leader_ticks_and_steps()
     {
         NewDatabase database = await NewDatabaseAsync();
@@ -102,6 +106,29 @@ public sealed class PostgresDatabaseTests(OnPostgres server) : DatabaseTests<OnP
             services.AddTenure<Shop>("shop").MigrateAtStartup().Configure(options => options.CreateTables = false)));
 
         failure.Message.ShouldContain("tenure_election");
+    }
+
+    /// <summary>This data source converts no integer to another width.</summary>
+    [SkippableFact]
+    public async Task The_slim_data_source_of_a_native_program_holds_the_elections_and_the_fences()
+    {
+        NewDatabase database = await NewDatabaseAsync();
+        await using (Shop shop = database.Open()) await shop.Database.EnsureCreatedAsync();
+        await using DbDataSource slim = new NpgsqlSlimDataSourceBuilder(database.ConnectionString).Build();
+
+        await using Replica replica = await Replica.StartAsync(services => services.AddSingleton(slim).AddTenure("shop")
+            .SeedAtStartup<DbDataSource>("seed", "1", (source, token) => WriteAsync(source, "seed", token))
+            .RunWhileLeader<DbDataSource>("once", (source, token) => WriteAsync(source, "work", token))
+            .AddJob<DbDataSource>("plain", "@every 1s", (source, token) => WriteAsync(source, "plain", token))
+            .AddAtomicJob<DbDataSource>("atomic", "@every 1s", (source, token) => WriteAsync(source, "atomic", token)));
+
+        await Eventually.IsTrueAsync("all have written", async _ => (await database.ReadAsync()).Distinct().Count() == 4);
+
+        static async Task WriteAsync(DbDataSource source, string text, CancellationToken token)
+        {
+            await using DbConnection connection = await source.OpenConnectionAsync(token);
+            await connection.ExecuteAsync("INSERT INTO orders (text) VALUES (@text)", new { text });
+        }
     }
 
     [SkippableFact]

@@ -310,7 +310,8 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
             if (hasProbe) await row.NextResultAsync(cancellationToken);
             if (!await row.ReadAsync(cancellationToken))
                 return IsCreatedByRaise ? (new FenceStatus(scope, Highest: null), false) : throw NotProvisioned();
-            bool isSeen = !isOld && row.FieldCount > 3 && !row.IsDBNull(3) && row.GetInt64(3) == 0;
+            // The column's width depends on the database, and Npgsql's data source for native code widens no integer.
+            bool isSeen = !isOld && row.FieldCount > 3 && !row.IsDBNull(3) && Convert.ToInt64(row.GetValue(3), provider: null) == 0;
             return (Status(StoredFence.Of(row), expected), isSeen);
         }
         catch (DbException exception) when (Classify(exception) == SqlErrorKind.NoTable)
