@@ -33,8 +33,12 @@ public abstract class PausedSampleSuite : IDisposable
 
         await next.Output.WaitForAsync(IsWritten, "the next leader writes");
         using (Process sleep = Process.GetProcessById(await ChildOfAsync(await ChildOfAsync(paused.Id)))) sleep.Kill();
-        await paused.Output.WaitForAsync(line => line.Contains("the fence refused a write", StringComparison.Ordinal), "the refusal");
+        await ShouldBeRefusedAsync(paused);
     }
+
+    /// <summary>Waits for the late write of the worker that has just continued.</summary>
+    protected virtual Task ShouldBeRefusedAsync(ChildProcess paused) =>
+        paused.Output.WaitForAsync(line => line.Contains("the fence refused a write", StringComparison.Ordinal), "the refusal");
 
     /// <summary>Starts what the workers need after the fence was created.</summary>
     protected virtual Task PrepareAsync() => Task.CompletedTask;
