@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics;
 using Dapper;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -6,7 +7,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Tenure.Manual.Tests;
 
@@ -91,7 +91,6 @@ public sealed class AddTenurePageTests : IDisposable
     public async Task Modules_add_the_work_of_tenants_and_the_other_members()
     {
         WebApplicationBuilder builder = _builder;
-        ILogger logger = NullLogger.Instance;
         builder.Services.AddTenure<ShopContext>("shop").MigrateAtStartup();
         builder.Services.AddTenure<ShopContext>("shop")
             .RunAtStartup<Initializer>("identity", (step, token) => step.RunAsync(token), options => options.Version = "2")
@@ -99,7 +98,8 @@ public sealed class AddTenurePageTests : IDisposable
             .RunForEachTenant<Importer>("imports", (work, tenant, token) => work.RunAsync(tenant, token))
             .AddFilter(async (run, next) =>
             {
-                using (logger.BeginScope("Tenant {Tenant}", run.Tenant)) await next(run);
+                Activity.Current?.SetTag("tenant", run.Tenant);
+                await next(run);
             });
         builder.Services.AddTenure<ShopContext>("shop")
             .UseTenants<TenantStore>(
@@ -157,7 +157,7 @@ public sealed class AddTenurePageTests : IDisposable
         await app.StopAsync();
     }
 
-    sealed class Carts(DbConnection connection)
+    internal sealed class Carts(DbConnection connection)
     {
         public Task PruneAsync() => connection.ExecuteAsync("DELETE FROM carts WHERE abandoned");
     }
