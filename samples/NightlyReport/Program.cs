@@ -12,7 +12,7 @@ builder.Services.AddDbContext<Shop>(options => options.UseSqlite("Data Source=sh
 builder.Services.AddTenure<Shop>("shop")
     .MigrateAtStartup()
     .SeedAtStartup<Shop>("tenants", version: "1", (shop, token) => shop.AddRangeAsync([new Tenant("acme"), new Tenant("globex")], token))
-    .UseTenants<Shop>(async (shop, token) => await shop.Tenants.Select(tenant => tenant.Id).ToListAsync(token))
+    .UseTenants<Shop>((shop, token) => shop.Tenants.Select(tenant => tenant.Id).ToListAsync(token))
     .AddAtomicTenantJob<ReportWriter>("report", "@every 5s", (job, tenant, tick, token) => job.WriteAsync(tenant, tick.Time, token));
 
 await builder.Build().RunAsync();

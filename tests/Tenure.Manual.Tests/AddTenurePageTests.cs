@@ -103,7 +103,7 @@ public sealed class AddTenurePageTests : IDisposable
             });
         builder.Services.AddTenure<ShopContext>("shop")
             .UseTenants<TenantStore>(
-                async (store, token) => await store.ListIdsAsync(token),
+                (store, token) => store.ListIdsAsync(token),
                 enter: (services, tenant) => services.GetRequiredService<CurrentTenant>().Id = tenant)
             .AddTenantJob<Cleanup>("cleanup", "@daily", (job, tenant, token) => job.RunAsync(token))
             .AddAtomicTenantJob<Billing>("billing", "@monthly", (job, tenant, token) => job.RunAsync(token));
