@@ -30,6 +30,6 @@ internal sealed class FenceConfiguration<TContext>(FencedContexts contexts, IEnu
         ((IDbContextOptionsBuilderInfrastructure)optionsBuilder).AddOrUpdateExtension(new FailureCleanupExtension());
         EntityFrameworkInternals.TrackConstruction(optionsBuilder);
         EntityFrameworkInternals.OrderInterceptors(optionsBuilder);
-        if (_fences.HasAtomicRuns) optionsBuilder.AddInterceptors(new AtomicInterceptor(_fences));
+        if (_fences.HasAtomicRuns) OracleConnectionService.AddTo(optionsBuilder.AddInterceptors(new AtomicInterceptor(_fences)));
     }
 }

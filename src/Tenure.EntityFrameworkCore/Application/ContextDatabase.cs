@@ -2,7 +2,6 @@ using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Tenure.Application;
-using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -17,7 +16,4 @@ internal sealed class ContextDatabase<TContext>(string application) : Applicatio
 
     public override IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
         EntityFrameworkLeaderElectionBuilderExtensions.CreateFence<TContext>(host, fence, options);
-
-    public override Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost) =>
-        AtomicRun.RunAsync(scope.GetRequiredService<TContext>(), scope, tick, step, work, lost);
 }

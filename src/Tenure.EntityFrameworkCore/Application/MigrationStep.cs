@@ -48,10 +48,12 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
         {
             await database.CreateAsync(cancellationToken);
         }
-        catch (DbException)
+        catch (DbException error) when (!error.IsTransient)
         {
             // Another replica may have been faster.
-            if (!await database.ExistsAsync(cancellationToken)) throw;
+            if (await database.ExistsAsync(cancellationToken)) return;
+            throw new InvalidOperationException(
+                $"The database does not exist, so create it, or grant this user the right to: {OneLine.Of(error.Message)}", error);
         }
     }
 

@@ -53,8 +53,14 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     public override IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
         _databases.ToDictionary(each => each.Key, each => each.Value.CreateFence(host, fence, options))[DefaultIn(host).Context];
 
+    public override DbConnection CreateConnection(IServiceProvider scope)
+    {
+        DbConnection own = ((DbContext)scope.GetRequiredService(ContextIn(scope))).Database.GetDbConnection();
+        return ContextDataSource.Copy((own as WorkConnection)?.Driver ?? own);
+    }
+
     public override Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost) =>
-        _databases[ContextOf(scope.Services.Host, tick?.ScheduleName)].RunAtomicAsync(scope, tick, step, work, lost);
+        AtomicRun.RunAsync((DbContext)scope.GetRequiredService(ContextIn(scope)), scope, tick, step, work, lost);
 
     private static T InScope<T>(IServiceProvider host, Func<IServiceProvider, T> read)
     {
@@ -71,16 +77,13 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         }
     }
 
-    /// <summary>A tenant's transaction belongs in its own database, if it has one beside the catalog's.</summary>
-    private Type ContextOf(IServiceProvider host, string? tenant)
+    /// <summary>A tenant's work belongs in its own database, if it has one beside the catalog's.</summary>
+    private Type ContextIn(IServiceProvider scope)
     {
-        DefaultContext shared = DefaultIn(host);
-        if (tenant is null || _databases.Count == 1) return shared.Context;
-        return InScope(host, scope =>
-        {
-            application.Tenants!.Enter?.Invoke(scope, tenant);
-            return Locate(scope).FirstOrDefault(each => each.Database.IsRelational && each.Database != shared.Database).Context;
-        }) ?? shared.Context;
+        DefaultContext shared = DefaultIn(scope);
+        if (application.Tenants is null || _databases.Count == 1) return shared.Context;
+        return Locate(scope).FirstOrDefault(each => each.Database.IsRelational && each.Database != shared.Database).Context
+            ?? shared.Context;
     }
 
     private DefaultContext DefaultIn(IServiceProvider host) => host.GetRequiredKeyedService<DefaultContext>(application.Name);

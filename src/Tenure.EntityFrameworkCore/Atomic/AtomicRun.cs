@@ -45,7 +45,9 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         // From here on, the owner opens and closes only its wrapper, like the other contexts.
         async Task LendAndRunAsync()
         {
-            Participant.Join(ContextFences.Of(owner), owner);
+            // A filter may have used contexts before.
+            foreach (DbContext context in NearbyContexts.Of(run).All.Append(owner).Where(EntityFrameworkInternals.MayHaveConnection))
+                JoinUnlessDisposed(context);
             if (all.PreparesSessions && Providers.Find(owner)!.HasUsers) await holder.CloseAsync();
             await new AtomicRun(owner).ExecuteAsync(RunAndSaveAsync);
         }
@@ -58,11 +60,29 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             {
                 if (context != owner && scope.GetService(context.GetType()) != context) continue;
                 if (Participant.Of(context)?.Connection.HasRolledBack == true && context.ChangeTracker.HasChanges())
-                    throw AtomicTransaction.Of(run)!.Refuse($"return with unsaved changes in {context.GetType().Name} after a rollback");
+                    throw Unsaved(context.GetType().Name, "after a rollback or a failed save, which need ChangeTracker.Clear()");
                 await context.SaveChangesAsync(lost);
             }
+
+            if (AtomicTransaction.Of(run) is not null && run.FindUnsaved!() is { } name)
+                throw Unsaved(name, "that is not its scope's own instance of that class");
         }
+
+        Exception Unsaved(string context, string which) =>
+            AtomicTransaction.Of(run)!.Refuse($"leave changes unsaved in a {context} {which}");
     }
 
     protected override bool ShouldRetryOn(Exception exception) => false;
+
+    private static void JoinUnlessDisposed(DbContext context)
+    {
+        try
+        {
+            Participant.Join(ContextFences.Of(context), context);
+        }
+        catch (ObjectDisposedException)
+        {
+            // EF Core has no other way to show that.
+        }
+    }
 }

@@ -55,10 +55,10 @@ internal static class EntityFrameworkInternals
     /// <summary>The public way would dispose of the former connection, and forget its connection string or data source.</summary>
     public static void ReplaceConnection(IRelationalConnection of, DbConnection connection) => Connection!.SetValue(of, connection);
 
-    /// <summary>Whether a pool has used the context before, or its options have a connection. This does not configure it.</summary>
-    public static bool MayHaveConnection(DbContext context) => context.ContextId.Lease > 1
+    /// <summary>Whether the context was used before, or its options have a connection. This does not configure it.</summary>
+    public static bool MayHaveConnection(DbContext context) => Services!.GetValue(context) is not null
         || ((DbContextOptions)Options!.GetValue(context)!).Extensions
-            .Any(each => each is RelationalOptionsExtension { Connection: not null });
+            .OfType<RelationalOptionsExtension>().Any(each => each.Connection is not null);
 
     public static bool IsDisposed(RelationalTransaction transaction) => (bool)Disposed!.GetValue(transaction)!;
 

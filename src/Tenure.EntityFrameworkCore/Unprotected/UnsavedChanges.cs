@@ -35,7 +35,8 @@ internal static class UnsavedChanges
         try
         {
             if (!NearbyContexts.HasState(context)) return false;
-            bool isForWriting = context.Database.CurrentTransaction is not null || ContextFences.Of(context)?.Find(context) is not null;
+            bool isForWriting = context.Database.CurrentTransaction is not null || Participant.Of(context)?.Connection.Atomic is not null
+                || ContextFences.Of(context)?.Find(context) is not null;
             return (isForWriting || EntityFrameworkInternals.CountChanged(context) > 0) && ExistIn(context);
         }
         catch (InvalidOperationException)

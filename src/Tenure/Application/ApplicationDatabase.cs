@@ -18,6 +18,9 @@ internal class ApplicationDatabase(string application)
     /// <summary>Returns the database of the default backend; null if a test has replaced it with one without connections.</summary>
     public virtual DbDataSource? SourceOfElections(IServiceProvider host) => SourceIn(host);
 
+    /// <summary>Returns a new connection to the database of a scope, which may be its tenant's.</summary>
+    public virtual DbConnection CreateConnection(IServiceProvider scope) => SourceIn(scope).CreateConnection();
+
     /// <summary>Returns what the host checks and raises.</summary>
     public virtual IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
         options.PerTenant ? fence.WithoutDatabase() : fence.Over(SourceIn(host));

@@ -51,8 +51,7 @@ internal sealed class HostedApplication
         HostedApplication created = new(services, name);
         services.AddSingleton(created).AddTenureDiagnostics();
         services.TryAddTransient(SqlLeaderElectionBuilderExtensions.Resolve);
-        services.TryAddTransient(
-            provider => (provider.GetService<DbDataSource>() ?? created.Database.SourceIn(provider)).CreateConnection());
+        services.TryAddTransient(CreateConnection);
         return created;
     }
 
@@ -88,6 +87,16 @@ internal sealed class HostedApplication
         foreach (LeaderElectionBuilder election in _elections.Values) setup(election);
     }
 
+    /// <summary>The container's connection, unless the host has registered its own.</summary>
+    private static DbConnection CreateConnection(IServiceProvider scope)
+    {
+        HostedApplication[] all = [.. scope.GetServices<HostedApplication>()];
+        string? election = Leadership.Current is { } work ? WorkServices.Of(work.Token)?.Election : null;
+        HostedApplication? application = all is [var only] ? only : all.FirstOrDefault(each => each._elections.ContainsKey(election ?? ""));
+        return scope.GetService<DbDataSource>()?.CreateConnection() ?? application?.Database.CreateConnection(scope)
+            ?? throw new InvalidOperationException("AddTenure has several names here, so register the DbConnection of requests yourself.");
+    }
+
     private void Claim(string name, string use, bool isShared)
     {
         FencingToken.ThrowIfNotName(name, nameof(name));
@@ -109,6 +118,12 @@ internal sealed class HostedApplication
         Services.AddSingleton(host => host.GetRequiredKeyedService<SqlFence>(name).Dumps);
         election.WithFence(host => Checked(host).Database.CreateFence(host, host.GetRequiredKeyedService<SqlFence>(name), Options.Fence));
         election.JoinApplication(contexts => new ConnectionBinding(contexts));
+        // The application's filters follow, and may need a context too.
+        election.AddRunFilter((run, next) =>
+        {
+            if (run.Tenant is { } tenant) Tenants?.Enter?.Invoke(run.Services, tenant);
+            return next(run);
+        });
         foreach (Action<LeaderElectionBuilder> setup in _setups) setup(election);
         return election;
     }

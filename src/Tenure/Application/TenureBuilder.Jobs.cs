@@ -54,7 +54,6 @@ public sealed partial class TenureBuilder
 
         Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
         {
-            if (tick.ScheduleName is { } tenant) Application.Tenants!.Enter?.Invoke(services, tenant);
             WorkScope scope = (WorkScope)AutofacProvider.Unwrap(services);
             return isAtomic ? Application.Database.RunAtomicAsync(scope, tick, step: null, CallAsync, lost) : CallAsync();
 

@@ -73,11 +73,8 @@ public sealed partial class TenureBuilder
         Application.TenantWork ??= name;
         return this;
 
-        Task RunAsync(IServiceProvider services, Partition tenant, Leadership leadership, CancellationToken lost)
-        {
-            Application.Tenants!.Enter?.Invoke(services, tenant.Name);
-            return run(WorkActivator.Get<T>(services), tenant.Name, lost);
-        }
+        Task RunAsync(IServiceProvider services, Partition tenant, Leadership leadership, CancellationToken lost) =>
+            run(WorkActivator.Get<T>(services), tenant.Name, lost);
     }
 
     private static Func<T, string, Tick, CancellationToken, Task> IgnoringTick<T>(Func<T, string, CancellationToken, Task> run)

@@ -112,6 +112,7 @@ public abstract partial class AtomicJobTests(Database database)
     [InlineData("open reader", "commands that overlap")]
     [InlineData("Dapper's scope", "TransactionScope")]
     [InlineData("own context", "is not from the container")]
+    [InlineData("second instance", "not its scope's own instance")]
     [InlineData("cast", "to the driver's class")]
     [InlineData("migration", "with a migration")]
     [InlineData("fenced", "cannot call ExecuteFencedAsync")]
@@ -126,6 +127,8 @@ public abstract partial class AtomicJobTests(Database database)
             "open reader" => WriteWhileReadingAsync(job),
             "Dapper's scope" => InScopeAsync(() => job.Connection.ExecuteAsync(Insert, new { text = "scope" })),
             "own context" => database.Open().AddOrderAsync("own"),
+            "second instance" => job.Services.CreateScope().ServiceProvider.GetRequiredService<Shop>().Orders
+                .ForEachAsync(order => order.Text = "unsaved"),
             "cast" => ((Npgsql.NpgsqlConnection)job.Shop.Database.GetDbConnection()).OpenAsync(),
             "migration" => job.Shop.GetService<IRelationalDatabaseCreator>().CreateTablesAsync(),
             _ => job.Shop.Database.ExecuteFencedAsync(_ => Task.CompletedTask),
@@ -198,7 +201,7 @@ public abstract partial class AtomicJobTests(Database database)
             (await job.Shop.Orders.SingleAsync()).Text = "abandoned";
         }));
 
-        refusal.Message.ShouldContain("unsaved changes in Shop after a rollback");
+        refusal.Message.ShouldContain("unsaved in a Shop after a rollback");
         (await database.ReadAsync()).ShouldBe(["seed"]);
     }
 
@@ -207,7 +210,7 @@ public abstract partial class AtomicJobTests(Database database)
     [InlineData(true)]
     public async Task A_context_can_use_the_transaction_of_the_containers_connection(bool isAtomic)
     {
-        await using AtomicHost host = new(database) { IsAtomic = isAtomic };
+        await using AtomicHost host = new(database) { IsAtomic = isAtomic, Register = services => Register(services, "without retries") };
 
         await host.RunAsync(async job =>
         {
@@ -305,7 +308,8 @@ public abstract partial class AtomicJobTests(Database database)
     private IServiceCollection Register(IServiceCollection services, string contexts)
     {
         if (contexts == "pooled") return services.AddDbContextPool<Shop>(options => database.Configure(options, retry: true));
-        if (contexts == "scoped") return services.AddDbContext<Shop>(options => database.Configure(options, retry: true));
+        if (contexts != "shared connection")
+            return services.AddDbContext<Shop>(options => database.Configure(options, contexts == "scoped"));
         return services.AddScoped(_ => database.Open().Database.GetDbConnection()).AddDbContext<Shop>((scope, options) =>
         {
             database.Configure(options);

@@ -95,10 +95,64 @@ public sealed class AtomicRegistrationTests : IDisposable
         (await ReadAsync("shop")).ShouldBe("");
     }
 
-    private static async Task<IHost> StartAsync(Action<IServiceCollection> register)
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_filters_context_and_the_default_connection_have_the_jobs_tenant(bool isAtomic)
+    {
+        await CreateAsync("shop", "north", "other");
+        using IHost host = await StartAsync(services =>
+        {
+            services.AddDbContext<Other>(options => TestContext.AllowMany(options).UseSqlite(Connection("other")))
+                .AddTenure<Other>("first");
+            TenureBuilder tenure = AddTenants(services).AddFilter(async (run, next) =>
+            {
+                await run.Services.GetRequiredService<Shop>().Orders.CountAsync();
+                await next(run);
+            });
+            if (isAtomic) tenure.AddAtomicTenantJob<Code>("job", Schedule.Never, (job, _, _) => RunAsync(job));
+            else tenure.AddTenantJob<Code>("job", Schedule.Never, (job, _, _) => RunAsync(job));
+        });
+
+        await host.Services.GetRequiredService<WorkTester>().RunJobAsync("job", "north");
+
+        (await ReadAsync("north")).ShouldBe("Dapper,context");
+
+        static async Task RunAsync(Code job)
+        {
+            await job.Connection.ExecuteAsync(Insert, new { text = "Dapper" });
+            await job.Shop.AddOrderAsync("context");
+        }
+    }
+
+    [Fact]
+    public async Task A_singleton_with_the_data_source_is_refused()
+    {
+        using IHost host = await StartAsync(services => services
+            .AddSingleton(SqliteFactory.Instance.CreateDataSource(Connection("shop"))).AddSingleton<ConnectionFactory>()
+            .AddTenure("shop").AddJob<Code>("job", Schedule.Never, async (job, token) =>
+                await job.Services.GetRequiredService<ConnectionFactory>().OpenAsync(token)));
+
+        Exception refusal = await Should.ThrowAsync<InvalidOperationException>(
+            host.Services.GetRequiredService<WorkTester>().RunJobAsync("job"));
+
+        refusal.Message.ShouldContain("The singleton ConnectionFactory has a DbDataSource");
+    }
+
+    [Fact]
+    public async Task A_missing_folder_of_SQLite_is_named()
+    {
+        Exception refusal = await Should.ThrowAsync<InvalidOperationException>(StartAsync(
+            services => services.AddSingleton(SqliteFactory.Instance.CreateDataSource(Connection("missing/shop"))).AddTenure("shop"),
+            hasTester: false));
+
+        refusal.Message.ShouldContain($"The folder '{_folder["missing"]}'");
+    }
+
+    private static async Task<IHost> StartAsync(Action<IServiceCollection> register, bool hasTester = true)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        register(builder.Services.AddWorkTester());
+        register(hasTester ? builder.Services.AddWorkTester() : builder.Services);
         IHost host = builder.Build();
         try
         {
@@ -141,6 +195,8 @@ public sealed class AtomicRegistrationTests : IDisposable
     {
         public ValueTask<DbConnection> OpenAsync(CancellationToken cancellationToken) => source.OpenConnectionAsync(cancellationToken);
     }
+
+    private sealed class Other(DbContextOptions<Other> options) : TestContext(options);
 
     private sealed class CurrentTenant
     {

@@ -102,7 +102,7 @@ internal sealed class ContextDataSource : DbDataSource
     }
 
     /// <summary>A clone keeps the password that an opened connection no longer shows. SQLite's connections have no clones.</summary>
-    private static DbConnection Copy(DbConnection original)
+    public static DbConnection Copy(DbConnection original)
     {
         if (original is ICloneable cloneable) return (DbConnection)cloneable.Clone();
         DbConnection copy = DbProviderFactories.GetFactory(original)?.CreateConnection()

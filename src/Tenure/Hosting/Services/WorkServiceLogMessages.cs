@@ -47,9 +47,9 @@ internal static partial class WorkServiceLogMessages
     public static partial void SingletonWork(this ILogger logger, string election, string service, string context);
 
     [LoggerMessage(296, LogLevel.Warning,
-        "Election '{Election}': the work uses the singleton {Service}, which can write with {Context}. Its own loops and calls from "
-        + "callbacks are not fenced. If they write for the leader, call leadership.Enter() there. For a class of "
-        + "your own, you can instead add CreatePerLeadership to the election")]
+        "Election '{Election}': the work uses the singleton {Service}, which can write with {Context}. Its own loops, calls from "
+        + "callbacks, and the DbConnections that it resolves are not fenced. If they write for the leader, register it with AddScoped, "
+        + "add CreatePerLeadership to the election (with AddTenure, in ConfigureElections), or call leadership.Enter() in the loop")]
     public static partial void SingletonNotFenced(this ILogger logger, string election, string service, string context);
 
     [LoggerMessage(297, LogLevel.Warning,

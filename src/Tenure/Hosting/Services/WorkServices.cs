@@ -16,6 +16,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, bool> _examined = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, bool> _requested = new(concurrencyLevel: 1, capacity: 0);
+    private readonly ConcurrentDictionary<ServiceNode, string?> _heldConnections = new(concurrencyLevel: 1, capacity: 0);
     private FailedWrites? _failedWrites;
 
     public string Election => election.Name;
@@ -198,6 +199,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
                 : Get(scope, node.Type, node.Key);
         }
 
+        if (instance is not null && FindHeldConnection(node, instance.GetType()) is { } held) throw new InvalidOperationException(held);
         if (instance is not null && HasBinding) Examine(node, instance.GetType());
         return instance;
     }
@@ -209,6 +211,20 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         {
             if (!IsConstructed(node) && !node.Dependencies.Contains(node)) Resolve(node, scope);
         }
+    }
+
+    /// <summary>The container's connections are promised to be fenced, but a singleton gets the driver's own.</summary>
+    private string? FindHeldConnection(ServiceNode singleton, Type implementation)
+    {
+        return !election.IsOfApplication ? null : _heldConnections.GetOrAdd(singleton, _ => Holds(implementation, singleton.Key, seen: [])
+            ? $"The singleton {singleton.Type.Name} has a DbDataSource or a connection, which cannot be fenced for the work of "
+                + $"'{election.Name}': register it with AddScoped, or give it a keyed one if it only reads."
+            : null);
+
+        bool Holds(Type type, object? key, HashSet<ServiceNode> seen) => !IsInfrastructure(type)
+            && ParametersOf(type, key).Where(node => node.Descriptor is not null && seen.Add(node)).Any(node => ClientOf(node.Type) is null
+                ? Holds(node.Implementation ?? node.Type, node.Key, seen)
+                : node.Key is null && _binding!.CanBind(node.Type));
     }
 
     private void Examine(ServiceNode singleton, Type implementation)

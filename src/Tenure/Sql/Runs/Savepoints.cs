@@ -74,16 +74,10 @@ internal sealed class Savepoints(AtomicTransaction atomic)
     private string? RollBack(int index)
     {
         Savepoint target = _open[index];
-        List<object> writers = _writers[target.WritesBefore..];
-        bool undoesOthers = writers.Any(writer => writer != target.Of.Owner) || _open.Skip(index).Any(each => each.Of != target.Of);
-        if (undoesOthers && writers.Contains(target.Of.Owner))
-        {
-            // Without Tenure, the other write would stay. The cause of the rollback may pass.
+        // Without Tenure, the other write would stay. The cause of the rollback may pass, so the job gets another attempt.
+        if (_writers.Skip(target.WritesBefore).Any(each => each != target.Of.Owner) || _open.Skip(index).Any(each => each.Of != target.Of))
             throw atomic.Refuse("roll back a transaction during which another context or connection has written", isFinal: false);
-        }
-
-        if (undoesOthers) return target.Name is null ? Release(index) : null;
-        _writers.RemoveRange(target.WritesBefore, writers.Count);
+        _writers.RemoveRange(target.WritesBefore, _writers.Count - target.WritesBefore);
         _open.RemoveRange(index + 1, _open.Count - index - 1);
         return $"ROLLBACK TO SAVEPOINT {target.Sql}" + (target.Name is null ? $"; {Release(index)}" : "");
     }

@@ -24,6 +24,13 @@ internal sealed class ElectionFile(DbDataSource database, string connectionStrin
         }
 
         if (isInMemory || path is "" or "file:" or ":memory:" or "file::memory:") return null;
+        if (!path.StartsWith("file:", StringComparison.OrdinalIgnoreCase) && !path.StartsWith('|')
+            && Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && !Directory.Exists(folder))
+        {
+            throw new UnknownClientException(
+                $"The folder '{folder}' of the SQLite database does not exist, so create it before the host starts.");
+        }
+
         // Replicas that reach one database through different links need the same elections.
         if (File.Exists(path)) path = File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName ?? path;
         settings.Remove("Cache");
