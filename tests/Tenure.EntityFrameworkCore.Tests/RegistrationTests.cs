@@ -150,7 +150,7 @@ public sealed class RegistrationTests(SqliteDatabase database) : IClassFixture<S
         FenceRefusedException refusal = await Should.ThrowAsync<FenceRefusedException>(() => shop.AddOrderAsync("late"));
         refusal.Problem.ShouldBe(FenceProblem.LeaseEnded);
         refusal.Message.ShouldStartWith(
-            $"Shop cannot write: FenceDbContext ties it to the leadership {leader.Leadership.Token}, which is over.");
+            $"Shop cannot write: it belongs to the leadership {leader.Leadership.Token}, which is over.");
         await Should.ThrowAsync<FenceRefusedException>(() => shop.Orders.ExecuteDeleteAsync());
         (await shop.Orders.CountAsync()).ShouldBe(1);
         refusal.IsInJournal.ShouldBeTrue("the dashboard lists the refusal");

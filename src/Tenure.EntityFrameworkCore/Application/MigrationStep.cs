@@ -11,51 +11,15 @@ namespace Tenure.EntityFrameworkCore;
 
 /// <summary>The step of <c>MigrateAtStartup</c>. It reads the contexts when it runs, because later modules add some.</summary>
 internal sealed class MigrationStep(HostedApplication application, string name, StartupStepOptions options)
-    : UnfencedStep(application.Name, name, options.Version, options.WaitTimeout, (scope, lost) => RunAsync(application, scope, lost))
+    : ApplicationStep(application, name, options, (scope, lost) => RunAsync(application, scope, lost))
 {
-    public override string? FindProblem(HostedElection hosted) => application.Database is NamedContexts
+    public override string? FindProblem(HostedElection hosted) => Application.Database is NamedContexts
         ? null
         : $"MigrateAtStartup has no context to migrate, so name one with AddTenure<TContext>(\"{Owner}\").";
-
-    /// <summary>The step's lease is in the database, so each replica first creates that if it is missing.</summary>
-    public override async Task<StepState> ReadAsync(HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken)
-    {
-        await using (AsyncServiceScope scope = hosted.Services.CreateAsyncScope())
-        {
-            Type? type = ((NamedContexts)application.Database).Locate(scope.ServiceProvider)
-                .FirstOrDefault(each => each.Database.Provider?.Server is not null).Context;
-            try
-            {
-                if (type is not null) await CreateDatabaseAsync(CreatorOf(Resolve(scope.ServiceProvider, type)), cancellationToken);
-            }
-            catch (Exception error) when ((error as DbException ?? error.InnerException) is DbException { IsTransient: true } away)
-            {
-                throw new LeaderElectionException(OneLine.Of(away.Message), isTransient: true, error);
-            }
-        }
-
-        return await base.ReadAsync(hosted, candidate, cancellationToken);
-    }
 
     private static DbContext Resolve(IServiceProvider scope, Type type) => (DbContext)scope.GetRequiredService(type);
 
     private static IRelationalDatabaseCreator CreatorOf(DbContext context) => context.GetService<IRelationalDatabaseCreator>();
-
-    private static async Task CreateDatabaseAsync(IRelationalDatabaseCreator database, CancellationToken cancellationToken)
-    {
-        if (await database.ExistsAsync(cancellationToken)) return;
-        try
-        {
-            await database.CreateAsync(cancellationToken);
-        }
-        catch (DbException error) when (!error.IsTransient)
-        {
-            // Another replica may have been faster.
-            if (await database.ExistsAsync(cancellationToken)) return;
-            throw new InvalidOperationException(
-                $"The database does not exist, so create it, or grant this user the right to: {OneLine.Of(error.Message)}", error);
-        }
-    }
 
     private static async Task RunAsync(HostedApplication application, IServiceProvider scope, CancellationToken lost)
     {

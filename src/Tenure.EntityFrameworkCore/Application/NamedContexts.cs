@@ -1,5 +1,7 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Tenure.Application;
 using Tenure.Startup;
@@ -61,6 +63,38 @@ internal sealed class NamedContexts(HostedApplication application) : Application
 
     public override Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost) =>
         AtomicRun.RunAsync((DbContext)scope.GetRequiredService(ContextIn(scope)), scope, tick, step, work, lost);
+
+    public override async Task CreateIfMissingAsync(IServiceProvider host, CancellationToken cancellationToken)
+    {
+        // SQLite's elections have a file of their own.
+        if (DefaultIn(host) is not { Database.Provider.Server: not null, Context: var type }) return;
+        await using AsyncServiceScope scope = host.CreateAsyncScope();
+        DbContext context = (DbContext)scope.ServiceProvider.GetRequiredService(type);
+        IRelationalDatabaseCreator database = context.GetService<IRelationalDatabaseCreator>();
+        try
+        {
+            if (!await database.ExistsAsync(cancellationToken)) await CreateAsync(database, cancellationToken);
+        }
+        catch (Exception error) when ((error as DbException ?? error.InnerException) is DbException { IsTransient: true } away)
+        {
+            throw new LeaderElectionException(OneLine.Of(away.Message), isTransient: true, error);
+        }
+    }
+
+    private static async Task CreateAsync(IRelationalDatabaseCreator database, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await database.CreateAsync(cancellationToken);
+        }
+        catch (DbException error) when (!error.IsTransient)
+        {
+            // Another replica may have been faster.
+            if (await database.ExistsAsync(cancellationToken)) return;
+            throw new InvalidOperationException(
+                $"The database does not exist, so create it, or grant this user the right to: {OneLine.Of(error.Message)}", error);
+        }
+    }
 
     private static T InScope<T>(IServiceProvider host, Func<IServiceProvider, T> read)
     {

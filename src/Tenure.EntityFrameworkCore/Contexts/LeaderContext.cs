@@ -59,7 +59,7 @@ internal sealed partial class LeaderContext(
                 FenceProblem.LeaseEnded,
                 leadership.Token,
                 new FenceStatus(leadership.Token.Scope, null),
-                $"{Name} cannot write: FenceDbContext ties it to the leadership {leadership.Token}, which is over. "
+                $"{Name} cannot write: it belongs to the leadership {leadership.Token}, which is over. "
                 + "Stop writing when the work's cancellation token is cancelled, and resolve a new context for each leadership.");
         }
 

@@ -21,6 +21,9 @@ internal class ApplicationDatabase(string application)
     /// <summary>Returns a new connection to the database of a scope, which may be its tenant's.</summary>
     public virtual DbConnection CreateConnection(IServiceProvider scope) => SourceIn(scope).CreateConnection();
 
+    /// <summary>Creates an empty database, if an ORM knows how.</summary>
+    public virtual Task CreateIfMissingAsync(IServiceProvider host, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>Returns what the host checks and raises.</summary>
     public virtual IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
         options.PerTenant ? fence.WithoutDatabase() : fence.Over(SourceIn(host));

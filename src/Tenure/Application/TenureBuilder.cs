@@ -29,7 +29,7 @@ public sealed partial class TenureBuilder
         ArgumentNullException.ThrowIfNull(run);
         StartupStepOptions options = new();
         configure?.Invoke(options);
-        Application.Own.RunAtStartup(name, RunAsync, options.Version, options.WaitTimeout);
+        Application.Own.Add(new ApplicationStep(Application, name, options, RunAsync));
         return this;
 
         async Task RunAsync(IServiceProvider scope, CancellationToken lost)

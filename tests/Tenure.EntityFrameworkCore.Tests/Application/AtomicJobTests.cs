@@ -191,6 +191,16 @@ public abstract partial class AtomicJobTests(Database database)
     }
 
     [SkippableFact]
+    public async Task A_seeder_may_call_EnsureCreated_if_the_tables_exist()
+    {
+        await using AtomicHost host = new(database);
+
+        await host.RunAsync(async job => await job.Shop.AddOrderAsync($"{await job.Shop.Database.EnsureCreatedAsync()}"));
+
+        (await database.ReadAsync()).ShouldBe(["seed", "False"]);
+    }
+
+    [SkippableFact]
     public async Task Changes_that_a_rollback_has_abandoned_are_not_saved_at_the_end()
     {
         await using AtomicHost host = new(database);
