@@ -18,6 +18,7 @@ public sealed partial class UnusedCodeTests
         "CreateContext", "ProcessRequestAsync", "DisposeContext", "BindAsync", "ApplicationProtocol", "GetClientCertificateAsync",
         "GetCredential", "IsBypassed", // IWebProxy
         "OnNext", "OnError", // IObserver
+        "PostgresDefaultBackend", // The library finds it by a string
         "AcquireTime", "RenewTime", "Uid", // Kubernetes
         "Behavior", "NodeChecks", "Verb", // Consul
         "DataBytes", "ElectionsSince", "Gap", "History", "ProblemCount", "RefusedSince", "TenureVersion", // The page of the dashboard

@@ -33,7 +33,8 @@ internal sealed class AtomicInterceptor(ContextFences fences) : DbCommandInterce
     {
         if (result is not WorkTransaction wrapper) return result;
         if (Participant.Join(fences, eventData.Context) is null) return wrapper.Driver;
-        EntityFrameworkInternals.ReplaceConnection(eventData.Context!.GetService<IRelationalConnection>(), wrapper.Connection ?? connection);
+        IRelationalConnection holder = eventData.Context!.GetService<IRelationalConnection>();
+        EntityFrameworkInternals.ReplaceConnection(holder, wrapper.Connection ?? connection);
         return result;
     }
 

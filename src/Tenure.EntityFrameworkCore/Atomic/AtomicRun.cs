@@ -72,6 +72,15 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             AtomicTransaction.Of(run)!.Refuse($"leave changes unsaved in a {context} {which}");
     }
 
+    /// <summary>Inside this strategy, a context's own denies that it retries. A pooled context would keep that for its requests.</summary>
+    public static void RestoreBuffering(DbContext context)
+    {
+        ExecutionStrategy? outer = Current;
+        Current = null;
+        EntityFrameworkInternals.SetBuffering(context, context.GetService<IExecutionStrategy>().RetriesOnFailure);
+        Current = outer;
+    }
+
     protected override bool ShouldRetryOn(Exception exception) => false;
 
     private static void JoinUnlessDisposed(DbContext context)

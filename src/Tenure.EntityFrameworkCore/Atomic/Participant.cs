@@ -26,7 +26,7 @@ internal sealed class Participant(IRelationalConnection holder, ContextState sta
 
     public static Participant? Of(DbContext? context) => ContextState.Find(context)?.Participant;
 
-    /// <summary>Returns null outside an atomic run. There a context loses a wrapper that it was given, or it would be fenced twice.</summary>
+    /// <summary>Returns null outside an atomic run, and there removes a wrapper, or the context would be fenced twice.</summary>
     /// <param name="fences">Those of its class, if it has any.</param>
     /// <param name="context">It is about to be used.</param>
     /// <param name="created">Its own connection, while EF Core creates that.</param>
@@ -53,6 +53,7 @@ internal sealed class Participant(IRelationalConnection holder, ContextState sta
         context!.GetInfrastructure().GetRequiredService<ContextCleanup>().State = leader.State;
         all.Present[participant] = true;
         EntityFrameworkInternals.ReplaceConnection(holder, wrapper);
+        AtomicRun.RestoreBuffering(context!);
         return participant;
     }
 

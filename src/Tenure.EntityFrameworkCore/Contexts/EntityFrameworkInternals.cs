@@ -6,6 +6,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Diagnostics.Internal;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Internal;
+using Microsoft.EntityFrameworkCore.Query;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -54,6 +55,16 @@ internal static class EntityFrameworkInternals
 
     /// <summary>The public way would dispose of the former connection, and forget its connection string or data source.</summary>
     public static void ReplaceConnection(IRelationalConnection of, DbConnection connection) => Connection!.SetValue(of, connection);
+
+    /// <summary>EF Core copies this from the execution strategy only once, at a context's first use.</summary>
+    public static void SetBuffering(DbContext context, bool buffers)
+    {
+        Set(context.GetService<CompiledQueryCacheKeyGeneratorDependencies>());
+        Set(context.GetService<QueryCompilationContextDependencies>());
+
+        void Set<T>(T holder) =>
+            typeof(T).GetProperty(nameof(QueryCompilationContextDependencies.IsRetryingExecutionStrategy))!.SetValue(holder, buffers);
+    }
 
     /// <summary>Whether the context was used before, or its options have a connection. This does not configure it.</summary>
     public static bool MayHaveConnection(DbContext context) => Services!.GetValue(context) is not null

@@ -6,7 +6,7 @@ using Tenure.Sql;
 namespace Tenure.Application;
 
 /// <summary>The backend in an application's database. A host has one for each application, whose elections share its connections.</summary>
-internal abstract class DefaultBackend
+internal static class DefaultBackend
 {
     /// <summary>This package refers to no driver. The trimmer keeps the class because its name is a constant.</summary>
     private const string OfPostgres = "Tenure.Postgres.PostgresDefaultBackend, Tenure.Postgres";
@@ -19,11 +19,11 @@ internal abstract class DefaultBackend
         SqlProvider provider = application.Options.Fence.Dialect is { } dialect
             ? SqlProviders.Of(dialect)
             : SqlProviders.Detect(connection, $"{nameof(TenureOptions)}.{nameof(TenureOptions.Fence)}");
-        if (provider.Dialect == SqlDialect.PostgreSql)
+        if (provider.HasOwnBackend)
         {
             Type type = Type.GetType(OfPostgres) ?? throw new UnknownClientException(
                 $"{application} has a PostgreSQL database, so add the package Tenure.Postgres to the application.");
-            DefaultBackend postgres = (DefaultBackend)Activator.CreateInstance(type)!;
+            IDatabaseBackend postgres = (IDatabaseBackend)Activator.CreateInstance(type)!;
             return ApplicationClients.Find(host, application.Name, _ => postgres.On(source, application.Options.CreateTables));
         }
 
@@ -33,8 +33,6 @@ internal abstract class DefaultBackend
         SqlElectionOptions sql = new() { Dialect = provider.Dialect, CreateTable = createsTable };
         return context => sql.Connect(context, ReservedConnection.Of(forElections));
     }
-
-    protected abstract BackendFactory On(DbDataSource source, bool createsTables);
 
     private static BackendFactory InMemory(IServiceProvider host)
     {

@@ -14,9 +14,11 @@ internal sealed class HostedApplication
     private readonly OrderedDictionary<string, LeaderElectionBuilder> _elections = [];
     private readonly List<Action<LeaderElectionBuilder>> _setups = [];
     private readonly Dictionary<string, string> _uses = [];
+    private readonly Func<string, LeaderElectionBuilder> _addElection;
 
-    private HostedApplication(IServiceCollection services, string name)
+    private HostedApplication(IServiceCollection services, string name, Func<string, LeaderElectionBuilder> addElection)
     {
+        _addElection = addElection;
         Services = services;
         Name = name;
         Database = new(name);
@@ -42,13 +44,13 @@ internal sealed class HostedApplication
     /// <summary>The registration with the application's name. It owns the steps and the jobs.</summary>
     public LeaderElectionBuilder Own { get; }
 
-    public static HostedApplication In(IServiceCollection services, string name)
+    public static HostedApplication In(IServiceCollection services, string name, Func<string, LeaderElectionBuilder> addElection)
     {
         ArgumentNullException.ThrowIfNull(services);
         HostedApplication? found = services.Where(service => service.ServiceType == typeof(HostedApplication))
             .Select(service => (HostedApplication)service.ImplementationInstance!).FirstOrDefault(each => each.Name == name);
         if (found is not null) return found;
-        HostedApplication created = new(services, name);
+        HostedApplication created = new(services, name, addElection);
         services.AddSingleton(created).AddTenureDiagnostics();
         services.TryAddTransient(SqlLeaderElectionBuilderExtensions.Resolve);
         services.TryAddTransient(CreateConnection);
@@ -109,7 +111,7 @@ internal sealed class HostedApplication
     private LeaderElectionBuilder Election(string name)
     {
         if (_elections.TryGetValue(name, out LeaderElectionBuilder? election)) return election;
-        _elections[name] = election = Services.AddLeaderElection(name)
+        _elections[name] = election = _addElection(name)
             .UseBuiltInBackend((host, context) => host.GetRequiredKeyedService<BackendFactory>(Name)(context));
         // A later call may make the election a group.
         Services.AddKeyedSingleton(name, (_, _) => election.IsGroup

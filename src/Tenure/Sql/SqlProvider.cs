@@ -37,6 +37,9 @@ internal abstract partial class SqlProvider
     /// <exception cref="ArgumentException">Elections on this database have a backend of their own.</exception>
     public abstract RecordTable Records(string name);
 
+    /// <summary>Whether its elections need their own package, so that it has no <see cref="Records"/>.</summary>
+    public virtual bool HasOwnBackend => false;
+
     /// <summary>Returns where <c>AddTenure</c> keeps the elections of a database; null if no other process can reach it.</summary>
     public virtual DbDataSource? ForElections(DbDataSource database) => database;
 

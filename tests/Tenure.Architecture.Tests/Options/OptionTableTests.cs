@@ -10,9 +10,12 @@ public sealed class OptionTableTests
         // These are arguments of one call, which checks them. A host neither reads nor validates them.
         "FencedDirectoryOptions",
         "LeaderEndpointOptions",
+        "SeedOptions",
         "SqlFenceOptions",
         "SqlGuardOptions",
+        "StartupStepOptions",
         "TenureDashboardOptions",
+        "TenureOptions",
     ];
 
     private static readonly string[] WithoutRow =

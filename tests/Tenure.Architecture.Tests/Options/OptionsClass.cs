@@ -66,7 +66,7 @@ internal sealed class OptionsClass(Type type)
         return type.GetProperty(option)!.GetValue(options);
     }
 
-    private object Create() => Activator.CreateInstance(type)!;
+    private object Create() => Activator.CreateInstance(type, nonPublic: true)!;
 
     private IEnumerable<object> Rows(object options) => (IEnumerable<object>)_table!.GetProperty("Settings")!.GetValue(options)!;
 

@@ -72,6 +72,7 @@ internal static class OptionsReference
         string shown = DefaultOf(options, option) switch
         {
             null or IReadOnlyCollection<object> { Count: 0 } => "",
+            object nested when nested.GetType().Name.EndsWith("Options", StringComparison.Ordinal) => "",
             TimeProvider time when time == TimeProvider.System => "`TimeProvider.System` ",
             object value => $"`{ToJson(value).Trim('"')}` ",
         };

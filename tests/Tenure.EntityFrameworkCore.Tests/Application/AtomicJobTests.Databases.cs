@@ -8,6 +8,22 @@ namespace Tenure.EntityFrameworkCore.Tests;
 public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJobTests(database), IClassFixture<PostgresDatabase>
 {
     [SkippableFact]
+    public async Task A_pooled_context_with_retries_still_buffers_the_queries_of_requests()
+    {
+        await using AtomicHost host = new(Database)
+        {
+            Register = services => services.AddDbContextPool<Shop>(options => Database.Configure(options, retry: true)),
+        };
+        await host.RunAsync(job => job.PublishAsync(handler => handler.Shop.AddOrderAsync("handler")));
+        await using AsyncServiceScope one = host.Services.CreateAsyncScope(), other = host.Services.CreateAsyncScope();
+
+        foreach (Shop shop in new[] { one, other }.Select(scope => scope.ServiceProvider.GetRequiredService<Shop>()))
+        {
+            await foreach (Order _ in shop.Orders.AsAsyncEnumerable()) (await shop.Orders.CountAsync()).ShouldBe(2);
+        }
+    }
+
+    [SkippableFact]
     public Task Another_isolation_level_is_refused() => AssertLevelIsRefusedAsync();
 
     [SkippableFact]

@@ -33,6 +33,17 @@ public abstract class DatabaseTests<TServer>(TServer server) : IClassFixture<TSe
         }
     }
 
+    [SkippableFact]
+    public async Task An_initializer_that_migrates_by_itself_starts_without_a_database()
+    {
+        NewDatabase database = await NewDatabaseAsync();
+
+        await using Replica replica = await database.StartAsync(services =>
+            services.AddTenure<Shop>("shop").RunAtStartup<Shop>("tables", (shop, token) => shop.Database.EnsureCreatedAsync(token)));
+
+        (await database.ReadAsync()).ShouldBeEmpty();
+    }
+
     /// <summary>Each host in turn runs beside the one before it, and then alone.</summary>
     [SkippableFact]
     [Trait("Category", "All")]

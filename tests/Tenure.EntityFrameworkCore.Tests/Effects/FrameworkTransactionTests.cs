@@ -163,7 +163,7 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
         }
     }
 
-    private sealed class InTransaction<TRequest, TResponse>(Billing db) : IPipelineBehavior<TRequest, TResponse>
+    internal sealed class InTransaction<TRequest, TResponse>(Billing db) : IPipelineBehavior<TRequest, TResponse>
         where TRequest : notnull
     {
         public Task<TResponse> Handle(TRequest request, RequestHandlerDelegate<TResponse> next, CancellationToken cancellationToken) =>
@@ -177,7 +177,7 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
             });
     }
 
-    private sealed class BrokerStandIn : ITransport, IConsumerClientFactory
+    internal sealed class BrokerStandIn : ITransport, IConsumerClientFactory
     {
         public ConcurrentQueue<string> Sent { get; } = [];
 

@@ -33,7 +33,8 @@ public sealed class HandlerTests(BillingDatabase database)
             await (transaction switch
             {
                 "ExecuteOnceAsync" => job.OnceAsync(() => ThenReadAsync(job.Db.AddInvoiceAsync())),
-                "ExecuteFencedAsync" => job.Db.Database.ExecuteFencedAsync(_ => ThenReadAsync(job.Db.Database.ExecuteSqlRawAsync(Insert))),
+                "ExecuteFencedAsync" => job.Db.Database.ExecuteFencedAsync(
+                    token => ThenReadAsync(job.Db.Database.ExecuteSqlRawAsync(Insert, token))),
                 "ClaimOnceAsync" => job.Db.Database.CreateExecutionStrategy().ExecuteAsync(ClaimAsync),
                 _ => new SqlFence(job.Tick.Job).ExecuteOnceAsync(
                     own.Database.GetDbConnection(),

@@ -18,11 +18,11 @@ internal static class Search
     }
 
     public static async Task RunAsync(
-        Engine engine, int[] seeds, Func<Lane, Place, Task> create, Func<Lane, int, Task> run)
+        Engine engine, int[] seeds, Func<Lane, Place, Task> create, Func<Lane, int, Task> run, Func<Task<Server>>? start = null)
     {
         Skip.If(seeds.Length == 0, "No seed is for this engine.");
         ConcurrentQueue<int> pending = new(seeds);
-        await using Server server = await Server.StartAsync(engine);
+        await using Server server = await (start?.Invoke() ?? Server.StartAsync(engine));
 
         // A lane mostly waits, but it is worth its databases only for many trials.
         int lanes = Math.Min(1 + (seeds.Length / 50), 6);

@@ -157,7 +157,7 @@ public abstract class UnprovisionedTests<TDatabase>(TDatabase database) : IClass
         options.CreatesTables = false;
 
         (await Should.ThrowAsync<FenceException>(host.StartAsync())).Message
-            .ShouldContain($"has no table {Table}, and TenureOptions.CreateTables is false: migrate with");
+            .ShouldContain($"has no table {Table}, and TenureOptions.CreateTables is false: add modelBuilder.HasTenureTables");
     }
 
     [SkippableFact]

@@ -43,7 +43,7 @@ public sealed class JobSetRegistrationTests
     }
 
     [Fact]
-    public void A_second_module_with_the_same_name_is_told_how_to_add_its_work()
+    public void A_second_module_with_the_same_name_gets_advice_on_adding_its_work()
     {
         ServiceCollection services = [];
         services.AddJobs("shop");

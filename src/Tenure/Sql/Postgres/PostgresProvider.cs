@@ -34,6 +34,8 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override PositionTables Positions(string fences) => new PostgresPositionTables(fences);
 
+    public override bool HasOwnBackend => true;
+
     public override RecordTable Records(string name) => throw new ArgumentException(
         "For an election on PostgreSQL, call UsePostgres or PostgresElection.Create (package Tenure.Postgres).");
 

@@ -26,7 +26,7 @@ internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBin
     private static bool IsConnection(Type type) =>
         type == typeof(DbConnection) || type == typeof(IDbConnection) || type == typeof(DbDataSource);
 
-    /// <summary>The scope's end closes what the work has left open in the wrapper, before the container disposes of the connection.</summary>
+    /// <summary>The scope's end closes what is left open in the wrapper, before the container disposes of the connection.</summary>
     private static WorkConnection Wrap(DbConnection connection, WorkScope scope, bool isShared)
     {
         WorkConnection wrapper = new(connection, scope);

@@ -9,7 +9,9 @@ internal static class ConnectionSettings
 
     /// <summary>Parts of the keys that change no result of a command.</summary>
     private static readonly string[] Harmless =
-        ["PASSWORD", "POOL", "TIMEOUT", "LIFETIME", "RESET", "KEEPALIVE", "SSL", "APPLICATION", "PERSIST", "DETAIL", "PREPARE", "VARIABLES"];
+    [
+        "PASSWORD", "POOL", "TIMEOUT", "LIFETIME", "RESET", "KEEPALIVE", "SSL", "APPLICATION", "PERSIST", "DETAIL", "PREPARE", "VARIABLES",
+    ];
 
     /// <summary>Returns whether both lead to the same tables, and if so, a key that keeps them from sharing a session.</summary>
     public static (bool IsSamePlace, string? Conflict) Compare(DbConnection connection, string other)

@@ -24,6 +24,15 @@ internal sealed class Lane(Server server, string name) : IAsyncDisposable
     /// <summary>For the successor and the judge.</summary>
     public Dictionary<Place, Endpoint> Direct { get; } = [];
 
+    /// <summary>A host that outlives its trial.</summary>
+    public IAsyncDisposable? Host { get; set; }
+
+    public async Task DismissHostAsync()
+    {
+        if (Host is not null) await Host.DisposeAsync();
+        Host = null;
+    }
+
     public async Task CreateEmptyAsync(Place place)
     {
         await server.CreateAsync(name, place);
@@ -68,6 +77,7 @@ internal sealed class Lane(Server server, string name) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await DismissHostAsync();
         foreach (Endpoint endpoint in Direct.Values.Concat(Relayed.Values))
         {
             endpoint.ClearPools?.Invoke();

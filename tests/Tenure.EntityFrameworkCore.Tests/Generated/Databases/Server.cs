@@ -14,6 +14,8 @@ internal abstract class Server : IAsyncDisposable
     /// <summary>The SQL type of a generated primary key.</summary>
     public abstract string KeyType { get; }
 
+    public virtual bool HasReturning => true;
+
     /// <summary>PgBouncer cannot pass a search path on, and the other engines have no schemas within a database.</summary>
     public static Place[] PlacesOf(Engine engine) =>
         engine == Engine.Postgres ? Enum.GetValues<Place>() : [Place.Main, Place.TenantDatabase];
@@ -100,6 +102,8 @@ internal abstract class Server : IAsyncDisposable
         public override SqlDialect Dialect => SqlDialect.MySql;
 
         public override string KeyType => "integer AUTO_INCREMENT";
+
+        public override bool HasReturning => version is MariaDbServerVersion;
 
         public override async Task SetGlobalAsync(string assignment)
         {

@@ -111,5 +111,5 @@ internal static partial class JobFaults
         }, Traits.Fault);
 
     [GeneratedRegex(@"\bCOMMIT\b", RegexOptions.IgnoreCase)]
-    private static partial Regex CommitStatement();
+    public static partial Regex CommitStatement();
 }

@@ -14,5 +14,6 @@ public static class TenureServiceCollectionExtensions
     /// <param name="services">The host's services.</param>
     /// <param name="name">Identifies the application in its database. All replicas need the same name.</param>
     /// <exception cref="ArgumentException">The name is not valid, or is that of another election.</exception>
-    public static TenureBuilder AddTenure(this IServiceCollection services, string name) => new(HostedApplication.In(services, name));
+    public static TenureBuilder AddTenure(this IServiceCollection services, string name) =>
+        new(HostedApplication.In(services, name, election => services.AddLeaderElection(election)));
 }

@@ -1,0 +1,72 @@
+namespace Tenure.EntityFrameworkCore.Tests.Generated.Registered;
+
+/// <summary>Compares the database after each attempt with that after the same program without Tenure.</summary>
+/// <param name="ownError">The error of an item that the program does not catch.</param>
+internal sealed class PlanJudge(PlanTrial trial, Snapshot unfenced, Exception? ownError)
+{
+    private static readonly Snapshot Nothing = new([], []);
+
+    private readonly Plan _plan = trial.Plan;
+    private readonly Attempt[] _attempts = [.. trial.Attempts];
+
+    public void Check(Snapshot end)
+    {
+        foreach (Attempt attempt in _attempts)
+        {
+            if (attempt.AtTakeover is { } seen && !attempt.AtEnd!.HasRowsOf(seen))
+                Report("stale-write", attempt, $"has committed as a former leader: {attempt.AtEnd.DifferenceFrom(seen)}");
+            if (_plan.IsAtomic) CheckAtomic(attempt);
+        }
+
+        if (!_plan.IsAtomic) CheckPlain();
+        Attempt last = _attempts[^1];
+        if (!end.HasRowsOf(last.AtEnd!)) Report("late-write", last, $"was followed by {end.DifferenceFrom(last.AtEnd!)}");
+        if (_attempts.All(attempt => attempt is { IsDisturbed: true, IsCancelled: false, Error: not null }) && !IsRefusal(last.Error))
+            Report("no-retry", last, "had a fault, and was the last");
+    }
+
+    private bool IsRefusal(Exception? error) => error is InvalidOperationException
+        && error.Message.Contains(_plan.Kind == Kind.Seed ? "RunAtStartup" : "AddJob", StringComparison.Ordinal);
+
+    private void CheckAtomic(Attempt attempt)
+    {
+        Snapshot end = attempt.AtEnd!;
+        bool isWhole = ownError is null && end.HasRowsOf(unfenced);
+        if (attempt.AtCancellation is { } seen && !end.HasRowsOf(seen) && attempt.AtTakeover is null)
+            Report("cancelled-commit", attempt, $"has {end.DifferenceFrom(seen)}");
+        if (attempt.Error is null ? !isWhole : !isWhole && !end.HasRowsOf(Nothing))
+            Report("whole-effect", attempt, $"has {end.DifferenceFrom(unfenced)}");
+        IReadOnlyDictionary<Cause, bool> causes = attempt.Execution.Causes;
+        if (attempt.Error is null && causes.Values.Contains(true)) Report("not-refused", attempt, $"had {string.Join(", ", causes.Keys)}");
+        if (attempt.IsDisturbed || attempt.Error is not { } error) return;
+
+        if (attempt == _attempts[0] && !end.HasRowsOf(Nothing)) Report("whole-effect", attempt, "has committed");
+        if (IsRefusal(error) ? causes.Count == 0 : error.GetType() != ownError?.GetType() || !ItemException.IsOwn(error))
+            Report(causes.Count == 0 ? "locked-out" : "unclear-refusal", attempt, $"had [{string.Join(", ", causes.Keys)}]: {error}");
+    }
+
+    private void CheckPlain()
+    {
+        foreach (Attempt attempt in _attempts.Where(attempt => !attempt.IsDisturbed))
+        {
+            if ((attempt.Execution.HiddenError ?? attempt.Error) is { } error && !ItemException.IsOwn(error))
+                Report("locked-out", attempt, $"had no fault: {error}");
+        }
+
+        // Without Tenure too, a strategy repeats a save whose response was lost, and a caught fault skips an item.
+        bool isRepeatable = _plan.IsRepeatable && !(_plan.Setup.Retries && _plan.Has($"{Delivery.LoseResponse}"))
+            && _attempts.All(attempt => attempt.Execution.HiddenError is null);
+        bool hadFault = _attempts.Any(attempt => attempt.IsDisturbed);
+        if (hadFault && !isRepeatable) return;
+        foreach (Attempt attempt in _attempts)
+        {
+            if (attempt.AtTakeover is not null || attempt is { IsDisturbed: true, Error: not null }) continue;
+            if (!attempt.AtEnd!.HasRowsOf(unfenced))
+                Report(hadFault ? "repetition" : "parity", attempt, $"has {attempt.AtEnd.DifferenceFrom(unfenced)}");
+            if (attempt.Error?.GetType() != ownError?.GetType()) Report("parity", attempt, $"has {attempt.Error} for {ownError}");
+        }
+    }
+
+    private void Report(string check, Attempt attempt, string detail) =>
+        trial.Report(check, $"{attempt}, which {(attempt.Error is null ? "returned" : "failed")}, {detail}");
+}

@@ -1,0 +1,32 @@
+namespace Tenure.EntityFrameworkCore.Tests.Generated.Registered;
+
+/// <summary>Programs that have shown a bug. Unlike seeds, they survive a change of the grammar.</summary>
+internal static class Regressions
+{
+    public static Plan[] All { get; } =
+    [
+        // A rollback must know of Dapper on a context's connection, both in its own transaction and in a handler's.
+        Atomic(Engine.MariaDb, Use(Way.Office, 1, In(Ending.Rollback, Use(Way.DataSource, 2, Insert(2)), Insert(4)))),
+        Atomic(Engine.MariaDb, Use(Way.Office, 1, In(Ending.Rollback, Insert(2), Use(Way.Branch, 2, In(Ending.Commit, Insert(4)))))),
+
+        // A full pool disposes of a context that it has reset before.
+        Atomic(Engine.MariaDb, Nested(), Nested(), Use(Way.DbConnection, 1, Insert(4))),
+
+        Atomic(Engine.Sqlite, Use(Way.Office, 1, Leaves.CloseConnection()), Use(Way.DbConnection, 1, Insert(2))),
+    ];
+
+    private static Plan Atomic(Engine engine, params Step[] body)
+    {
+        Plan plan = new(Seed: 0, new(engine, Wiring.Pooled, Retries: false), Kind.AtomicJob);
+        return plan with { Root = plan.Root with { Body = body } };
+    }
+
+    private static Step Nested(int depth = Books.PoolSize + 1) =>
+        depth == 0 ? Leaves.ExecuteUpdate(isSync: false) : Use(Way.Office, 1, Leaves.Query(2, isSync: false), Nested(depth - 1));
+
+    private static Step Use(Way way, int book, params Step[] body) => Blocks.Use(way, Site.OwnScope, book, isInjected: false, body);
+
+    private static Step In(Ending ending, params Step[] body) => Blocks.Transaction(ending, hasStrategy: false, isSync: false, body);
+
+    private static Step Insert(int label) => Leaves.DapperInsert(label, count: 1, isBad: false, isSync: false);
+}
