@@ -17,7 +17,9 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     private static readonly TimeSpan LastCommandTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
+    private readonly AsyncLocal<bool> _isInFlow = new();
     private (object Command, TaskCompletionSource Ended)? _running;
+    private object? _lastUser;
     private DbDataReader? _lastReader;
     private InvalidOperationException? _refusal;
     private bool _isRefusalFinal;
@@ -90,18 +92,22 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     /// <summary>Gives a command of the application the connection, until <see cref="Exit"/>.</summary>
     /// <param name="command">It is about to run.</param>
     /// <param name="code">Its text as from <see cref="StatementText.CodeOf"/>, if the application has written it.</param>
-    /// <param name="writer">The connection that it writes for; null if it only reads.</param>
-    public async Task EnterAsync(DbCommand command, string code, object? writer)
+    /// <param name="user">The connection that it would have without Tenure.</param>
+    /// <param name="writes">False if it only reads.</param>
+    public async Task EnterAsync(DbCommand command, string code, object user, bool writes)
     {
         CallerContext.Leave();
         string? verb = TransactionStatements.FindControl(code);
         if (Provider.CommitsEachSchemaChange) verb ??= TransactionStatements.FindImplicitCommit(code);
         if (verb is not null) throw Refuse($"run {verb}, which would end its transaction early");
-        await TakeTurnAsync(command, checksFirst: true);
-        command.Transaction = Transaction;
-        // A procedure may commit.
-        if (command.CommandType != CommandType.Text || code.Contains("CALL", StringComparison.OrdinalIgnoreCase)) _mayBeAborted = true;
-        if (writer is not null) Savepoints.OnWrite(writer);
+        // On PostgreSQL, a transaction that has aborted itself would fail in the same way without Tenure, until its rollback.
+        bool isOwnError = Row.Table.RequireTransaction is null && user == _lastUser && user == Savepoints.InnermostOwner;
+        await TakeTurnAsync(command, checksFirst: !isOwnError);
+        (command.Transaction, _lastUser) = (Transaction, user);
+        // A procedure may commit, and an error outside the run's flow goes unnoticed.
+        bool isProcedure = command.CommandType != CommandType.Text || code.Contains("CALL", StringComparison.OrdinalIgnoreCase);
+        if (isProcedure || !_isInFlow.Value) _mayBeAborted = true;
+        if (writes) Savepoints.OnWrite(user);
     }
 
     /// <param name="command">It has run, or has failed.</param>
@@ -158,6 +164,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     private async Task WorkAsync(Func<Task> work)
     {
         WorkConnection.EffectOf(scope)!.Features.GetOrAdd(this);
+        _isInFlow.Value = true;
         try
         {
             await CaughtErrors.RunAsync(work, Notice);
@@ -168,9 +175,9 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             _hasWorkEnded = true;
             Exit(this);
         }
-        catch (Exception exception) when (_isRefusalFinal)
+        catch (Exception exception) when (_isRefusalFinal || WrapsRefusal(exception))
         {
-            Attempt?.Run.StopsRetries = true;
+            if (_isRefusalFinal) Attempt?.Run.StopsRetries = true;
             // A library may have wrapped or replaced the refusal, which says more.
             if (exception == _refusal) throw;
             throw new InvalidOperationException(_refusal!.Message, _refusal);
@@ -199,6 +206,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         return null;
     }
 
+    private bool WrapsRefusal(Exception error) => _refusal is not null && error.InnerException?.Message == _refusal.Message;
+
     private void ThrowIfRefused()
     {
         if (Volatile.Read(ref _refusal) is { } first) throw new InvalidOperationException(first.Message, first.InnerException);
@@ -216,8 +225,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             _lastReader = null;
         }
 
-        // After a deadlock, MySQL would commit each further statement. On PostgreSQL, the rollback to a savepoint cures an error.
-        if (!checksFirst || !_mayBeAborted || (Savepoints.HasAny && Row.Table.RequireTransaction is null)) return;
+        // After a deadlock, MySQL would commit each further statement.
+        if (!checksFirst || !_mayBeAborted) return;
         try
         {
             _mayBeAborted = false;

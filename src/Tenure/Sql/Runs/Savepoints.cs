@@ -16,7 +16,9 @@ internal sealed class Savepoints(AtomicTransaction atomic)
 
     private long _lastNumber;
 
-    public bool HasAny => _open.Count > 0;
+    public object? InnermostOwner => HasAny ? _open[^1].Of.Owner : null;
+
+    private bool HasAny => _open.Count > 0;
 
     public async Task<NestedTransaction> BeginAsync(WorkConnection connection, IsolationLevel level)
     {

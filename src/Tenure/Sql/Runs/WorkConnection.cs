@@ -136,7 +136,7 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
         {
             if (isInScope) throw atomic.Refuse("use a TransactionScope");
             if (command.Connection != atomic.Connection) command.Connection = atomic.Connection;
-            await atomic.EnterAsync(command, code, writes ? driver : null);
+            await atomic.EnterAsync(command, code, driver, writes);
             return null;
         }
 

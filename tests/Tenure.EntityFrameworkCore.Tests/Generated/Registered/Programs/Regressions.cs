@@ -13,6 +13,14 @@ internal static class Regressions
         Atomic(Engine.MariaDb, Nested(), Nested(), Use(Way.DbConnection, 1, Insert(4))),
 
         Atomic(Engine.Sqlite, Use(Way.Office, 1, Leaves.CloseConnection()), Use(Way.DbConnection, 1, Insert(2))),
+
+        // A caught error must not go unnoticed: neither in a callback, nor beside another connection's transaction.
+        Atomic(Engine.Postgres, Blocks.Use(Way.DbConnection, Site.Callback, 1, isInjected: false, [CatchBadInsert()])),
+        Atomic(Engine.Postgres, Use(Way.Office, 1, In(Ending.Commit, Use(Way.DbConnection, 2, CatchBadInsert()), Leaves.Query(4, false)))),
+
+        // EF Core wraps the repetition of a refusal that was caught.
+        Atomic(Engine.Postgres, Use(Way.Office, 1,
+            Blocks.Catch([In(Ending.Rollback, Use(Way.DbConnection, 2, Insert(2)))]), Leaves.WriteToVault(4))),
     ];
 
     private static Plan Atomic(Engine engine, params Step[] body)
@@ -27,6 +35,8 @@ internal static class Regressions
     private static Step Use(Way way, int book, params Step[] body) => Blocks.Use(way, Site.OwnScope, book, isInjected: false, body);
 
     private static Step In(Ending ending, params Step[] body) => Blocks.Transaction(ending, hasStrategy: false, isSync: false, body);
+
+    private static Step CatchBadInsert() => Blocks.Catch([Leaves.DapperInsert(2, count: 1, isBad: true, isSync: false)]);
 
     private static Step Insert(int label) => Leaves.DapperInsert(label, count: 1, isBad: false, isSync: false);
 }
