@@ -5,7 +5,6 @@ using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Tenure.Application;
-using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 

@@ -36,6 +36,28 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         host.Tester.WouldRetry.ShouldBeTrue();
     }
 
+    [SkippableFact]
+    public async Task An_outbox_with_a_transaction_goes_on_after_a_handlers_write_has_failed()
+    {
+        await using AtomicHost host = new(Database);
+
+        await host.RunAsync(async job =>
+        {
+            await job.Connection.OpenAsync();
+            await using DbTransaction batch = await job.Connection.BeginTransactionAsync();
+            foreach (string value in new[] { "'first'", "1 / 0", "'third'" })
+            {
+                Exception? error = await Record.ExceptionAsync(() =>
+                    job.PublishAsync(handler => handler.Connection.ExecuteAsync($"INSERT INTO orders (text) VALUES ({value})")));
+                if (error is DbException) await job.Connection.ExecuteAsync("INSERT INTO orders (text) VALUES ('error')");
+            }
+
+            await batch.CommitAsync();
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "first", "error", "third"]);
+    }
+
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]

@@ -13,6 +13,8 @@ namespace Tenure;
 internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection, Tick? tick)
     : FencedTransaction(WorkConnection.FenceOf(scope), connection, scope.Leadership.Token, tick, IsolationLevel.Unspecified)
 {
+    private const string CommandSavepoint = "tenure_command";
+
     /// <summary>How long the end waits for a command of a task that the run has left behind.</summary>
     private static readonly TimeSpan LastCommandTimeout = TimeSpan.FromSeconds(30);
 
@@ -23,6 +25,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     private DbDataReader? _lastReader;
     private InvalidOperationException? _refusal;
     private bool _isRefusalFinal;
+    private bool _hasCommandSavepoint;
     private volatile bool _mayBeAborted;
     private volatile bool _hasWorkEnded;
 
@@ -101,13 +104,19 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         if (Provider.CommitsEachSchemaChange) verb ??= TransactionStatements.FindImplicitCommit(code);
         if (verb is not null) throw Refuse($"run {verb}, which would end its transaction early");
         // On PostgreSQL, a transaction that has aborted itself would fail in the same way without Tenure, until its rollback.
-        bool isOwnError = Row.Table.RequireTransaction is null && user == _lastUser && user == Savepoints.InnermostOwner;
+        bool errorsAbort = Row.Table.RequireTransaction is null;
+        bool isOwnError = errorsAbort && user == _lastUser && user == Savepoints.InnermostOwner;
         await TakeTurnAsync(command, checksFirst: !isOwnError);
         (command.Transaction, _lastUser) = (Transaction, user);
         // A procedure may commit, and an error outside the run's flow goes unnoticed.
         bool isProcedure = command.CommandType != CommandType.Text || code.Contains("CALL", StringComparison.OrdinalIgnoreCase);
         if (isProcedure || !_isInFlow.Value) _mayBeAborted = true;
-        if (writes) Savepoints.OnWrite(user);
+        if (!writes) return;
+        Savepoints.OnWrite(user);
+        // An outbox holds a transaction, and catches the errors of its handlers. Other writes are spared the round trips.
+        if (!errorsAbort || !Savepoints.AreOnlyOfOthers(user)) return;
+        await RunOrRefuseAsync($"SAVEPOINT {CommandSavepoint}");
+        _hasCommandSavepoint = true;
     }
 
     /// <param name="command">It has run, or has failed.</param>
@@ -225,10 +234,11 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             _lastReader = null;
         }
 
-        // After a deadlock, MySQL would commit each further statement.
-        if (!checksFirst || !_mayBeAborted) return;
         try
         {
+            if (_hasCommandSavepoint) await EndCommandSavepointAsync();
+            // After a deadlock, MySQL would commit each further statement.
+            if (!checksFirst || !_mayBeAborted) return;
             _mayBeAborted = false;
             await RunOrRefuseAsync("SAVEPOINT tenure_probe; RELEASE SAVEPOINT tenure_probe");
         }
@@ -236,6 +246,20 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         {
             Exit(command);
             throw;
+        }
+    }
+
+    /// <summary>It begins the next turn, because a command can fail until its reader is closed.</summary>
+    private async Task EndCommandSavepointAsync()
+    {
+        _hasCommandSavepoint = false;
+        try
+        {
+            await Row.ExecuteAsync($"RELEASE SAVEPOINT {CommandSavepoint}", Transaction);
+        }
+        catch (Exception exception) when (exception is DbException or InvalidOperationException)
+        {
+            await RunOrRefuseAsync($"ROLLBACK TO SAVEPOINT {CommandSavepoint}; RELEASE SAVEPOINT {CommandSavepoint}");
         }
     }
 

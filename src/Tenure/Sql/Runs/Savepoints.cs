@@ -29,6 +29,9 @@ internal sealed class Savepoints(AtomicTransaction atomic)
         return transaction;
     }
 
+    /// <summary>Whether a transaction is open, but none of this connection.</summary>
+    public bool AreOnlyOfOthers(object user) => HasAny && _open.All(each => each.Of.Owner != user);
+
     public void OnWrite(object writer)
     {
         if (HasAny && (_writers.Count == _open[^1].WritesBefore || _writers[^1] != writer)) _writers.Add(writer);
