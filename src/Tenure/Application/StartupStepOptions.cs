@@ -10,7 +10,7 @@ public sealed class StartupStepOptions
     public TimeSpan? WaitTimeout { get; set; }
 }
 
-/// <summary>The options of <see cref="TenureBuilder.SeedAtStartup"/>.</summary>
+/// <summary>The options of <c>SeedAtStartup</c>.</summary>
 public sealed class SeedOptions
 {
     /// <inheritdoc cref="StartupStepOptions.WaitTimeout"/>
