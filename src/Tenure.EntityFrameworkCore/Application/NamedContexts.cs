@@ -70,10 +70,10 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         if (DefaultIn(host) is not { Database.Provider.Server: not null, Context: var type }) return;
         await using AsyncServiceScope scope = host.CreateAsyncScope();
         DbContext context = (DbContext)scope.ServiceProvider.GetRequiredService(type);
-        IRelationalDatabaseCreator database = context.GetService<IRelationalDatabaseCreator>();
         try
         {
-            if (!await database.ExistsAsync(cancellationToken)) await CreateAsync(database, cancellationToken);
+            if (!await CanOpenAsync(context, cancellationToken))
+                await CreateAsync(context.GetService<IRelationalDatabaseCreator>(), cancellationToken);
         }
         catch (Exception error) when ((error as DbException ?? error.InnerException) is DbException { IsTransient: true } away)
         {
@@ -81,8 +81,23 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         }
     }
 
+    /// <summary>With <c>ConnectionReset=true</c>, Oracle's provider fails when it is asked again whether a database exists.</summary>
+    private static async Task<bool> CanOpenAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await context.GetService<IRelationalConnection>().OpenAsync(cancellationToken, errorsExpected: true);
+            return true;
+        }
+        catch (DbException error) when (!error.IsTransient)
+        {
+            return false;
+        }
+    }
+
     private static async Task CreateAsync(IRelationalDatabaseCreator database, CancellationToken cancellationToken)
     {
+        if (await database.ExistsAsync(cancellationToken)) return;
         try
         {
             await database.CreateAsync(cancellationToken);

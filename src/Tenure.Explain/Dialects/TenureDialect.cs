@@ -186,6 +186,7 @@ internal static partial class TenureDialect
             "because the node was created without this candidate", ", which is not a candidate: ", "' did not raise the fence to token",
             "': the host stops its services after", ", so the host starts without its check", "': the configuration now names PostgreSQL",
             "call leadership.Enter() there", "add CreatePerLeadership for it", "': the new schedule repeats a period",
+            "call leadership.Enter() in the loop", "': the leader's work has returned, and has run again", "whose commands are not fenced",
             "': a fenced write of the leader has failed", "': a decorator of IHostedService", " is started a second time, which a host",
             " shuts its scheduler down for good", "': this replica has lost its lease in the startup step",
             "': cannot join the list of replicas",
