@@ -125,7 +125,7 @@ public sealed class JobHistoryTests : IDisposable
         LeaderElection election = _store.Open("job");
         using CancellationTokenSource done = new();
         await using Leadership leadership = await election.CampaignAsync();
-        ScheduleRunner runner = new(election, options, _clock, _log) { Yielding = done.Token };
+        ScheduleRunner runner = new(new Owner(done.Token), election, options, _clock, _log);
         await runner.RunAsync(leadership, (run, _) => run.ExecuteAsync(WorkAsync), default).WaitAsync(Eventually.Deadline);
 
         async Task WorkAsync(CancellationToken lost)
@@ -137,6 +137,13 @@ public sealed class JobHistoryTests : IDisposable
             }
 
             if (error is not null) throw error;
+        }
+    }
+
+    private sealed record Owner(CancellationToken Yielding) : IScheduleOwner
+    {
+        public void OnObserved(ScheduleState? state, Leadership leadership)
+        {
         }
     }
 }

@@ -23,6 +23,7 @@ internal sealed class ScheduleRunner
     /// <summary>How long the record's requests may go on after the stop, to settle a start or to store a result.</summary>
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(3);
 
+    private readonly IScheduleOwner _owner;
     private readonly LeaderElection _election;
     private readonly TimeProvider _clock;
     private readonly SchedulePlan _plan;
@@ -30,6 +31,7 @@ internal sealed class ScheduleRunner
     private readonly ScheduleJournal _journal;
     private readonly HistoryWriter? _history;
 
+    /// <param name="owner">Follows the steps.</param>
     /// <param name="election">The job's candidate.</param>
     /// <param name="options">Valid options.</param>
     /// <param name="clock">The clock of the ticks. Leases and timeouts follow the election's clock.</param>
@@ -37,8 +39,10 @@ internal sealed class ScheduleRunner
     /// <param name="plan">The plan of these options, if the caller has one.</param>
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
     public ScheduleRunner(
-        LeaderElection election, ScheduleOptions options, TimeProvider clock, ILogger? logger = null, SchedulePlan? plan = null)
+        IScheduleOwner owner, LeaderElection election, ScheduleOptions options, TimeProvider clock, ILogger? logger = null,
+        SchedulePlan? plan = null)
     {
+        _owner = owner;
         _election = election;
         _clock = clock;
         _plan = plan ?? options.ToPlan(election.Options) with { Election = election.Name };
@@ -48,32 +52,11 @@ internal sealed class ScheduleRunner
         Health = election.Health;
     }
 
-    /// <summary>Called with each state that the leader has read or written, before its next step. It must not block.</summary>
-    public Action<ScheduleState?>? Observed { get; init; }
-
-    /// <summary>Called during a run if the record gets another schedule, or a report of one. It must not block.</summary>
-    public Action? ConflictFound { get; init; }
-
-    /// <summary>Called after the disposal of a run, before its result is stored. It must not block.</summary>
-    public Action? WorkEnded { get; init; }
-
-    /// <summary>Called when a leadership has ended against its will, as it does in a restore. It must not block.</summary>
-    public Action? LeaseLost { get; init; }
-
-    /// <inheritdoc cref="JobScheduler.IsJobNew"/>
-    public Func<bool> IsJobNew { get; init; } = () => false;
-
     /// <summary>Replaces <see cref="SchedulePlan.Since"/> in a plan that was made before the clock was checked.</summary>
     public Moment? Given { get; init; }
 
     /// <summary>Saves the first read. It may be outdated, because a leader's first step is a conditional write.</summary>
     public Versioned<ScheduleState?>? AlreadyRead { get; init; }
-
-    /// <summary>Precedes the first step. If it returns false, the runner ends without a write.</summary>
-    public Func<CancellationToken, Task<bool>>? WaitForSlot { get; init; }
-
-    /// <summary>Makes the runner return before its next start. Unlike a stop, it never limits a run.</summary>
-    public CancellationToken Yielding { get; init; }
 
     /// <inheritdoc cref="Tick.ScheduleName"/>
     public string? ScheduleName { get => _journal.ScheduleName; init => _journal.ScheduleName = value; }
@@ -111,12 +94,12 @@ internal sealed class ScheduleRunner
         SchedulePlan plan = Given is null ? _plan : _plan with { Since = Given.Instant };
         JobScheduler scheduler = new(plan, leadership.Token.Number, leadership.Token.Holder, LastEnded)
         {
-            IsJobNew = IsJobNew(),
+            IsJobNew = _owner.IsJobNew,
         };
         Versioned<ScheduleState?>? seen = AlreadyRead;
         Exception? refusal = null;
         MarkIdle(leadership);
-        if (WaitForSlot is not null && !await WaitForSlot(stop.Token)) return;
+        if (!await _owner.MayBeginAsync(stop.Token)) return;
         while (true)
         {
             (ScheduleStep step, seen) = await SettleAsync(scheduler, seen, leadership, stop.Token);
@@ -126,7 +109,7 @@ internal sealed class ScheduleRunner
                     leadership.IdleSince = null;
                     (TickResult result, bool isHung, seen) = await RunTickAsync(scheduler, seen!, leadership, work, stop.Token);
                     if (!isHung) MarkIdle(leadership);
-                    if (!isHung) WorkEnded?.Invoke();
+                    if (!isHung) _owner.OnWorkEnded();
                     // The host explains a refused token, and resigns. The result is stored first.
                     if (result.Outcome is WorkOutcome.Refused) refusal = result.Outcome.Thrown;
                     // Only under a new token do the fences refuse the writes of work that still runs.
@@ -141,7 +124,7 @@ internal sealed class ScheduleRunner
                     seen = null;
                     break;
                 default:
-                    if (leadership.LossReason is not (null or LossReason.HandedOver or LossReason.Resigned)) LeaseLost?.Invoke();
+                    if (leadership.LossReason is not (null or LossReason.HandedOver or LossReason.Resigned)) _owner.OnLeaseLost();
                     if (_history is not null) await _history.FlushAsync();
                     if (refusal is not null) ExceptionDispatchInfo.Throw(refusal);
                     return;
@@ -259,7 +242,7 @@ internal sealed class ScheduleRunner
         Remembered = state ?? Remembered;
         _journal.Observed(state, leadership.Token.Number);
         _history?.Record = state;
-        Observed?.Invoke(state);
+        _owner.OnObserved(state, leadership);
     }
 
     /// <summary>Runs the record's last run. It also returns the record as it was last read.</summary>
@@ -312,7 +295,7 @@ internal sealed class ScheduleRunner
 
     private void CheckForConflict(ScheduleState state)
     {
-        if (ScheduleConflict.Differs(_plan, state) || state.Rival is { IsAcknowledged: false }) ConflictFound?.Invoke();
+        if (ScheduleConflict.Differs(_plan, state) || state.Rival is { IsAcknowledged: false }) _owner.OnConflict();
     }
 
     private static bool IsPlannedStop(Leadership leadership, CancellationToken stop) =>
@@ -321,13 +304,14 @@ internal sealed class ScheduleRunner
     private LeadershipPhase PhaseOf(Leadership leadership, CancellationToken stop)
     {
         if (leadership.Remaining == TimeSpan.Zero) return LeadershipPhase.Lost;
-        return stop.IsCancellationRequested || Yielding.IsCancellationRequested ? LeadershipPhase.Stopping : LeadershipPhase.Leading;
+        bool isStopping = stop.IsCancellationRequested || _owner.Yielding.IsCancellationRequested;
+        return isStopping ? LeadershipPhase.Stopping : LeadershipPhase.Leading;
     }
 
     /// <summary>Waits until the instant, the stop or a change of the record. Returns whether the record has changed.</summary>
     private async Task<bool> WaitForChangeAsync(Versioned<ScheduleState?> seen, long? until, CancellationToken stop)
     {
-        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(stop, Yielding, _election.Clock.FoundWrong);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stop, _owner.Yielding, _election.Clock.FoundWrong);
         Task changed = _record.WaitForChangeAsync(seen.Version, over.Token);
         long end = until ?? long.MaxValue;
         int restarts = 0;

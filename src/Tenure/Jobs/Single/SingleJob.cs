@@ -4,7 +4,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>One replica of a job that campaigns all the time: that of <c>RunOnSchedule</c> or <c>tenure run</c>.</summary>
-internal sealed class SingleJob : IDisposable
+internal sealed class SingleJob : IScheduleOwner, IDisposable
 {
     private readonly LeaderElection _election;
     private readonly ScheduleOptions _options;
@@ -56,6 +56,8 @@ internal sealed class SingleJob : IDisposable
 
     /// <summary>Whether the runner has returned because its election is only an alias.</summary>
     public bool HasFoundAlias { get; private set; }
+
+    bool IScheduleOwner.IsJobNew => !_conflicts.HasSeenRecord;
 
     /// <summary>Returns the name of the job's election, and waits for a service that cannot be reached.</summary>
     public static Task<string> FindElectionAsync(LeaderElection election, string? formerName, CancellationToken stopping)
@@ -127,17 +129,16 @@ internal sealed class SingleJob : IDisposable
     private SchedulePlan PlanIn(string election) =>
         election == _election.Name ? _plan : _plan with { Election = election, Name = _election.Name };
 
-    private ScheduleRunner CreateRunner() => new(Candidate, _options, _clock, _logger, PlanIn(Candidate.Name))
+    private ScheduleRunner CreateRunner() => new(this, Candidate, _options, _clock, _logger, PlanIn(Candidate.Name))
     {
-        Observed = Observed,
-        LeaseLost = () => _pause.Check(Runner),
         Given = _given,
-        IsJobNew = () => !_conflicts.HasSeenRecord,
         Health = _election.Health,
         RunsCommands = _runsCommands,
     };
 
-    private void Observed(ScheduleState? state)
+    void IScheduleOwner.OnLeaseLost() => _pause.Check(Runner);
+
+    void IScheduleOwner.OnObserved(ScheduleState? state, Leadership leadership)
     {
         HasFoundAlias = state?.AliasOf is not null;
         if (HasFoundAlias) return;

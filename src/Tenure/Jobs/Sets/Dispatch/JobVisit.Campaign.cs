@@ -1,0 +1,96 @@
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Jobs;
+
+// How a visit wins the lease, or stands by.
+internal sealed partial class JobVisit
+{
+    /// <summary>How often a campaign with a slot checks whether another replica has won.</summary>
+    private static readonly TimeSpan RivalPoll = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Most runs have ended this long after their tick, and need no standby.</summary>
+    private static readonly TimeSpan ShortRun = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Returns null if this replica no longer needs the lease.</summary>
+    private async Task<Leadership?> TryWinAsync(CancellationToken stopping)
+    {
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping, _yielding.Token);
+        Task standby = Task.CompletedTask;
+        try
+        {
+            await PrepareAsync(over.Token);
+            if (!_record.NeedsLease) return null;
+            Task<Leadership> campaign = _record.Candidate.CampaignAsync(over.Token).AsTask();
+            standby = WatchAsStandbyAsync(over.Token);
+            await Task.WhenAny(campaign, standby);
+            over.Cancel();
+            await standby.SuppressThrowing();
+            return await campaign;
+        }
+        catch (OperationCanceledException) when (over.IsCancellationRequested && !stopping.IsCancellationRequested)
+        {
+            if (standby.IsFaulted) await standby;
+            return null;
+        }
+    }
+
+    private async Task PrepareAsync(CancellationToken over)
+    {
+        if (await _record.Candidate.GetLeaderAsync(over) is { } leader)
+        {
+            _slot.Release();
+            long now = dispatcher.Now;
+            long untilDue = Math.Clamp((Known.Rules!.DueAt(Known.State!, now) ?? now) - now, 0, OnDemandRules.LeadTime);
+            Task shortRun = Runtime.DelayAsync(TimeSpan.FromMilliseconds(untilDue) + ShortRun, over);
+            await (dispatcher.Set.Peers?.WaitUnlessCrashedAsync(shortRun, leader) ?? shortRun);
+            await _record.RefreshAsync(isStandby: false, over);
+        }
+        else if (_record.Candidate.Backend.Capabilities.MissingLease is { } missing && Known.Unclaimed.Version is not null)
+        {
+            // The store has kept the record for longer than any lease that it may have lost before.
+            if (Runtime.Time.GetElapsedTime(Known.Unclaimed.Since) > Options.LeaseDuration) missing.WaitsIfMissing = false;
+        }
+    }
+
+    /// <summary>Runs beside the campaign, and returns when that is no longer needed.</summary>
+    private async Task WatchAsStandbyAsync(CancellationToken over)
+    {
+        if (!IsStandby) await WaitForRivalAsync(_record.Candidate, over);
+        _slot.Release();
+        long began = Runtime.Time.GetTimestamp();
+        while (_record.NeedsLease)
+        {
+            using TimeoutScope timeout = Runtime.StartTimeout(Options.LeaseDuration, over);
+            await _record.WaitForChangeAsync(timeout.Token).SuppressThrowing();
+            try
+            {
+                await _record.RefreshAsync(isStandby: Runtime.Time.GetElapsedTime(began) > Options.LeaseDuration / 2, over);
+                SetFailure(null);
+            }
+            catch (LeaderElectionException exception) when (exception.IsTransient)
+            {
+                // On some stores, a new campaign would have to observe the lease for its whole duration again.
+                SetFailure(dispatcher.Journal.VisitFailed(job.Name, exception, hasCampaigned: false));
+                await Runtime.DelayAsync(Backoff.DefaultMaxPause, over);
+            }
+        }
+    }
+
+    /// <exception cref="LeaderElectionException">The campaign keeps failing, and must not keep the slot.</exception>
+    private async Task WaitForRivalAsync(LeaderElection candidate, CancellationToken over)
+    {
+        long began = Runtime.Time.GetTimestamp();
+        LeaderInfo? last = null;
+        for (TimeSpan pause = _slot.State == SlotState.Ahead ? ShortRun : RivalPoll; ; pause = (pause * 2).AtMost(Backoff.DefaultMaxPause))
+        {
+            await Runtime.DelayAsync(pause, over);
+            LeaderInfo? leader = await candidate.GetLeaderAsync(over);
+
+            // A leader with this candidate's name is usually this candidate, whose campaign is about to end.
+            if (leader is not null && (leader.CandidateId != Options.CandidateId || leader == last)) return;
+            last = leader;
+            if (candidate.Health.ServiceError is { } error && Runtime.Time.GetElapsedTime(began) > 2 * Options.LeaseDuration)
+                throw new LeaderElectionException(error.Message, isTransient: true);
+        }
+    }
+}
