@@ -23,6 +23,8 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
 
     public DbDataSource Source => new ContextDataSource(services, typeof(TContext));
 
+    public SpareConnection Spare => LazyInitializer.EnsureInitialized(ref field, () => new SpareConnection(fence, this));
+
     private JobRaiser Jobs => LazyInitializer.EnsureInitialized(ref field, () => new JobRaiser(fence, this));
 
     /// <exception cref="InvalidOperationException">The context's writes would not be fenced.</exception>
@@ -50,13 +52,9 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         return fence.IsGroup ? new DbContextGroupFence<TContext>(services, fence) : new DbContextFence<TContext>(services, fence);
     }
 
-    public async Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default)
-    {
-        CallerContext.Leave();
-        if (await Jobs.TryRaiseAsync(token, cancellationToken)) return;
-        await UseConnectionAsync(
-            connection => fence.EnsureRaisedAsync(connection, token, cancellationToken), withoutDatabase: false, cancellationToken);
-    }
+    public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Spare.RaiseAsync([token], async () =>
+        await Jobs.TryRaiseAsync(token, cancellationToken) || await UseConnectionAsync(
+            connection => fence.EnsureRaisedAsync(connection, token, cancellationToken), withoutDatabase: false, cancellationToken));
 
     public Task<ServerStatus?> ReadServerAsync(CancellationToken cancellationToken) => fence.ReadServerAsync(this, cancellationToken);
 
@@ -77,12 +75,14 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         await using AsyncServiceScope scope = services.CreateAsyncScope();
         if (TryResolve(scope, out Exception? failure) is not { } context) return Defer(failure!.Message, withoutDatabase);
         bool isOpen = false;
+        Spare.CountOpening(1);
         try
         {
             return await context.Database.UseConnectionAsync(
                 async connection =>
                 {
                     isOpen = true;
+                    Spare.CountOpening(-1);
                     // SQLite opens a temporary database then.
                     if (connection.ConnectionString is null or "") return Defer("it has no connection string", withoutDatabase);
                     if (checksGuards) await CheckGuardsAsync(scope.ServiceProvider, cancellationToken);
@@ -98,6 +98,10 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
             exception is { Problem: FenceProblem.NotProvisioned } and not UnfitFenceException && !fence.AddsRows)
         {
             throw MissingFence.Of(context, fence, exception, " If only the tenants' databases have one, set SqlFenceOptions.PerTenant.");
+        }
+        finally
+        {
+            if (!isOpen) Spare.CountOpening(-1);
         }
     }
 

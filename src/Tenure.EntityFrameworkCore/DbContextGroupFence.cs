@@ -15,10 +15,10 @@ internal sealed class DbContextGroupFence<TContext>(IServiceProvider services, S
 
     public Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(
         IReadOnlyList<FencingToken> tokens, RaiseProgress? progress, CancellationToken cancellationToken) =>
-        UseConnectionAsync(
+        Spare.RaiseAsync(tokens, () => UseConnectionAsync(
             connection => Fence.RaiseAsync(connection, tokens, progress, cancellationToken),
             withoutDatabase: [],
-            cancellationToken);
+            cancellationToken));
 
     public Task<FenceStatus> GetPartitionStatusAsync(string partition, CancellationToken cancellationToken = default) =>
         UseConnectionAsync(

@@ -21,8 +21,8 @@ internal sealed class KubernetesLeaseStore : ILeaseStore<LeaseSnapshot>
         string? chosenName = context.Name == context.Family.Owner ? kubernetes.LeaseName : null;
         string name = chosenName ?? ObjectNames.LeaseOf(context.Name);
         _leases = new Leases(_client, _client.Access.NamespaceOf(kubernetes), name);
-        _observation = new LeaseObservation(
-            context.Name, context.Options.LeaseDuration, context.Options.ClockDrift, context.Runtime.Time, context.Logger);
+        LeaseTimer timer = context.Family.TimerOf(context.Name, context.Options.ClockDrift, context.Runtime.Time);
+        _observation = new LeaseObservation(context.Name, context.Options.LeaseDuration, timer, context.Logger);
         _stamps = new RenewalStamps(context.Runtime.Time);
         _pollInterval = kubernetes.PollInterval;
     }

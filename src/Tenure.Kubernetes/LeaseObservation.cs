@@ -5,10 +5,8 @@ namespace Tenure.Kubernetes;
 
 /// <summary>Expires a Lease whose record has not changed for the duration that its holder wrote.</summary>
 /// <param name="ownDuration">How long to wait for a holder that wrote no duration.</param>
-internal sealed class LeaseObservation(
-    string election, TimeSpan ownDuration, double drift, TimeProvider time, ILogger logger)
+internal sealed class LeaseObservation(string election, TimeSpan ownDuration, LeaseTimer timer, ILogger logger)
 {
-    private readonly LeaseTimer _timer = new(drift, time);
     private LeaseRecord? _logged;
 
     public LeaseSnapshot SnapshotOf(LeaseObject? lease) => new(lease, lease is null ? default : Observe(lease.Record));
@@ -18,6 +16,6 @@ internal sealed class LeaseObservation(
     {
         if (record is { Holder: { } holder, Duration: null } && Interlocked.Exchange(ref _logged, record) != record)
             logger.DurationMissing(election, holder);
-        return _timer.Observe(record, record.Holder is null ? TimeSpan.Zero : record.Duration ?? ownDuration);
+        return timer.Observe(record, record.Holder is null ? TimeSpan.Zero : record.Duration ?? ownDuration);
     }
 }

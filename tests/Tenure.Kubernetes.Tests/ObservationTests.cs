@@ -11,7 +11,7 @@ public sealed class ObservationTests
     private readonly LeaseObservation _observation;
 
     public ObservationTests() =>
-        _observation = new LeaseObservation("work", TimeSpan.FromSeconds(5), drift: 0.01, _clock, NullLogger.Instance);
+        _observation = new LeaseObservation("work", TimeSpan.FromSeconds(5), new(drift: 0.01, _clock), NullLogger.Instance);
 
     [Fact]
     public void A_record_is_respected_for_the_time_that_its_holder_wrote_and_the_drift() =>

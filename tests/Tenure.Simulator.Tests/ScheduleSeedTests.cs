@@ -16,7 +16,7 @@ public sealed class ScheduleSeedTests() : SeedSuite("simulator schedules", first
         "retry", "retry at another leader", "run interrupted", "run on request", "run outlives its leadership",
         "start never ran", "stop between a start and its run", "stop during a run", "ticks skipped as Paused",
         "ticks skipped with Latest", "ticks skipped with None", "deletion", "rollback", "attempt repeated after a data loss",
-        "lease ahead of a slot",
+        "lease ahead of a slot", "takeover without a slot",
         "lease on demand", "job waits for a slot", "conflict acknowledged", "old writer", "hung work given up",
         "next tick replaces a retry", "rerun finds its effect Missing", "rerun finds its effect Unknown",
         "rerun finds its effect Whole", "retry of a rerun", "run cancelled", "run times out", "start delayed by jitter",

@@ -30,6 +30,7 @@ internal static class JobTable
                 ExitCode.WrongUsage);
         }
 
+        await Task.WhenAll(found.Jobs.Select(job => RunnerWatch.WaitAsync(election, job.Status, cancellationToken)));
         found = await found.WithLeadersAsync(election, cancellationToken);
         if (json) Report.Json(new() { ["jobs"] = new JsonArray([.. found.Jobs.Select(job => Values(job, now))]) });
         else if (found.Jobs.Count == 0) Console.WriteLine(OneLine.Of($"no jobs {service.Place(parsed)}"));

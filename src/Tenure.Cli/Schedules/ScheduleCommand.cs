@@ -100,6 +100,8 @@ internal static class ScheduleCommand
 
         ScheduledJob job = new(election);
         JobView view = await ReadAsync(parsed, election, cancellationToken);
+        if (!JobChanges.IsRequested(parsed) && await RunnerWatch.WaitAsync(election, view.Status, cancellationToken))
+            view = await ReadAsync(parsed, election, cancellationToken);
         if (parsed.GetValue(History)) view = view with { Runs = await job.GetHistoryAsync(cancellationToken) };
         if (JobChanges.IsRequested(parsed)) await ClockFlag.ThrowIfWrongAsync(election, cancellationToken);
         string? done = await new JobChanges(job, view, cancellationToken).ApplyAsync(parsed);

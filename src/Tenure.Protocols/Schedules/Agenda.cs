@@ -20,7 +20,7 @@ internal sealed class Agenda<TJob>(int slots, ulong seed)
 
     public int FreeSlots => slots - _usedSlots;
 
-    private bool HasFreeSlot => _usedSlots < slots;
+    public bool HasFreeSlot => _usedSlots < slots;
 
     /// <summary>When <see cref="TakeNext"/> or <see cref="FindWaiting"/> next has a job; null if there is none.</summary>
     public long? WakeAt
@@ -36,8 +36,10 @@ internal sealed class Agenda<TJob>(int slots, ulong seed)
 
     /// <param name="job">A job that is not in the agenda.</param>
     /// <param name="at">The earliest instant of its campaign.</param>
-    public void Add(TJob job, long at)
+    /// <param name="isFirst">Whether it precedes the jobs that have waited longer.</param>
+    public void Add(TJob job, long at, bool isFirst = false)
     {
+        if (isFirst && _order.Min is { } first) at = Math.Min(at, first.At - 1);
         Entry entry = new(job, at, _random.Next());
         _entries.Add(job, entry);
         _order.Add(entry);

@@ -55,5 +55,5 @@ internal sealed class CrashRetries
         _running--;
     }
 
-    private static bool HasCrashed(RunState run) => run is { Status: RunStatus.Interrupted, Ended: null, IsStopped: false };
+    public static bool HasCrashed(RunState run) => run is { Status: RunStatus.Interrupted, Ended: null, IsStopped: false };
 }

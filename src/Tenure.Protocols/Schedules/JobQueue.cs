@@ -49,6 +49,11 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
     /// <inheritdoc cref="Agenda{TJob}.WakeAt"/>
     public long? WakeAt => _agenda.WakeAt;
 
+    public bool HasFreeSlot => _agenda.HasFreeSlot;
+
+    /// <summary>Whether a job has been without a visit since it was due at this instant, or is held back.</summary>
+    public bool HasBacklog(long by) => _agenda.FindLate(by) is not null || _heldBack.Count > 0;
+
     /// <summary>Whether a job should have started by this instant, and has no slot.</summary>
     public bool HasWaiting(long by) => _agenda.FindWaiting(by) is not null;
 
@@ -76,6 +81,24 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         string? next = waiting.Where(job => job.Value.Phase is JobPhase.Planned or JobPhase.HeldBack && job.Value.DueAt <= overdue)
             .OrderBy(job => job.Value.LastVisit).Select(job => job.Key).FirstOrDefault();
         if (next is not null) RequestRead(next);
+    }
+
+    /// <summary>The job's fence has this token. If the job waits, it is read once for each token.</summary>
+    public void OnRaised(string job, long token, long now)
+    {
+        if (_entries.GetValueOrDefault(job) is not { Phase: JobPhase.Planned or JobPhase.HeldBack } entry) return;
+        if (entry.DueAt > now || entry.RaisedToken == token) return;
+        entry.RaisedToken = token;
+        RequestRead(job);
+    }
+
+    /// <summary>A read goes on as a standby, which may last for hours. So it no longer counts among the reads.</summary>
+    public void OnStandby(string job)
+    {
+        Entry entry = _entries[job];
+        Invariant.Holds(entry.Phase == JobPhase.Reading);
+        entry.Phase = JobPhase.Campaigning;
+        _reads--;
     }
 
     public void ReadObserved(long now)
@@ -119,6 +142,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         if (!hadSlot) _reads--;
         entry.NeedsRead |= result is VisitResult.Unfinished;
         if (entry.NeedsRead) _unread.Enqueue(job);
+        entry.IsFirst = result is VisitResult.WaitsForSlot { FollowsCrash: true } or VisitResult.WaitsForRetries;
         entry.WakeAt = result switch
         {
             VisitResult.Sleeps sleeps => sleeps.WakeAt,
@@ -164,7 +188,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         _heldBack.Remove(job);
         _observing.Remove(job);
         entry.Phase = phase;
-        if (phase == JobPhase.Planned) _agenda.Add(job, entry.WakeAt!.Value);
+        if (phase == JobPhase.Planned) _agenda.Add(job, entry.WakeAt!.Value, entry.IsFirst);
         if (phase == JobPhase.Failed) _failed.Add(job, entry);
         if (phase == JobPhase.HeldBack) _heldBack.Add(job, entry);
         if (phase == JobPhase.Observing) _observing.Add(job, entry);
@@ -189,7 +213,12 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         /// <summary>The job's place in the agenda, or the time of its next read.</summary>
         public long? WakeAt { get; set; }
 
+        public bool IsFirst { get; set; }
+
         public long LastVisit { get; set; }
+
+        /// <summary>The last token of its fence that has caused a read.</summary>
+        public long RaisedToken { get; set; }
 
         public long? DueAt => WakeAt + OnDemandRules.LeadTime;
 

@@ -3,7 +3,7 @@ namespace Tenure.Protocols.Schedules;
 /// <summary>How the <see cref="JobQueue"/> begins a visit.</summary>
 internal enum VisitKind
 {
-    /// <summary>It only reads the record.</summary>
+    /// <summary>It reads the record. If another replica has the lease, or has left a run open, it may go on as a standby.</summary>
     Read,
 
     /// <summary>It has a slot, and may campaign.</summary>

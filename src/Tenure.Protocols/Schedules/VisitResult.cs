@@ -13,9 +13,11 @@ internal abstract record VisitResult
     public sealed record Observes(long ReadAt) : VisitResult;
 
     /// <summary>The job is late, and has not had its turn. It keeps an earlier place, however often it is read.</summary>
-    public sealed record WaitsForSlot(long WakeAt) : VisitResult;
+    /// <param name="WakeAt">Its place.</param>
+    /// <param name="FollowsCrash">Whether its last run has lost its replica. The job is then first in line.</param>
+    public sealed record WaitsForSlot(long WakeAt, bool FollowsCrash = false) : VisitResult;
 
-    /// <summary>The job is due, but <see cref="CrashRetries"/> holds its retry back.</summary>
+    /// <summary>The job is due, but <see cref="CrashRetries"/> holds its retry back. Afterwards it is first in line.</summary>
     public sealed record WaitsForRetries(long WakeAt) : VisitResult;
 
     /// <summary>A request or the turn has failed.</summary>

@@ -77,7 +77,11 @@ internal sealed class OnDemandReplica : ScheduleCandidate
 
     private async Task WatchTurnAsync(Leadership leadership, Task turn)
     {
-        if (++_turns > Job.Slots && !_hasLookahead) World.Report("run-limit", $"{Name} leads {_turns} jobs at a time");
+        JobKnowledge? known = _dispatcher.Find(leadership.Token.Scope)?.Known;
+        bool isTakeover = known is { HasLostRun: true } or { State.Last.Status: RunStatus.Running };
+        if (isTakeover && _turns >= Job.Slots) World.Reach("takeover without a slot");
+        if (!isTakeover) _turns++;
+        if (_turns > Job.Slots && !_hasLookahead) World.Report("run-limit", $"{Name} leads {_turns} jobs at a time");
         if (_turns > Job.Slots) World.Reach("lease ahead of a slot");
         if (_dispatcher.HasWaiting) World.Reach("job waits for a slot");
         if (leadership.Token.Scope == RecordScenario.Election)
@@ -88,7 +92,7 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         }
 
         await turn.SuppressThrowing();
-        _turns--;
+        if (!isTakeover) _turns--;
     }
 
     private async Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken cancelled)

@@ -9,14 +9,15 @@ internal sealed class OnceResource
     private readonly Stack<TickCommit> _commits = [];
     private long _position = CommitHistory.NoTick;
     private long? _recorded;
-    private FencingToken? _highest;
+
+    public FencingToken? Highest { get; private set; }
 
     /// <exception cref="FenceRefusedException">A later leader has raised the fence.</exception>
     public void Raise(FencingToken token)
     {
-        if (token.Number < _highest?.Number)
-            throw new FenceRefusedException(FenceProblem.StaleToken, token, new FenceStatus(token.Scope, _highest), "stale token");
-        _highest = token;
+        if (token.Number < Highest?.Number)
+            throw new FenceRefusedException(FenceProblem.StaleToken, token, new FenceStatus(token.Scope, Highest), "stale token");
+        Highest = token;
     }
 
     /// <summary>Commits the effect of a tick, unless the library's rule skips it. The model itself accepts any duplicate.</summary>

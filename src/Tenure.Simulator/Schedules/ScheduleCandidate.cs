@@ -6,7 +6,7 @@ using Tenure.Simulator.Records;
 namespace Tenure.Simulator.Schedules;
 
 /// <summary>A replica of the job. The library leads the job, and this class is its fence and its work.</summary>
-internal abstract class ScheduleCandidate : ScheduleProcess, IWorkSite, IFence
+internal abstract class ScheduleCandidate : ScheduleProcess, IWorkSite, IMultiElectionFence
 {
     /// <summary>Timers count whole milliseconds.</summary>
     private static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(2);
@@ -71,6 +71,9 @@ internal abstract class ScheduleCandidate : ScheduleProcess, IWorkSite, IFence
         if (token.Scope == RecordScenario.Election) Checker.Runs.Database.Raise(token);
         return Task.CompletedTask;
     }
+
+    public Task<List<FencingToken>> ListTokensAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<List<FencingToken>>(Checker.Runs.Database.Highest is { } token ? [token] : []);
 
     public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 

@@ -29,6 +29,7 @@ internal sealed class ScheduleSimulation
     private readonly ScheduleChecker _checker;
     private readonly List<ScheduleProcess> _processes = [];
     private readonly RecordFleet<ScheduleCandidate> _fleet;
+    private readonly TakeoverChecker _takeovers;
     private bool _hasOtherJobs = true;
 
     private ScheduleSimulation(ulong seed, Action<string>? story)
@@ -39,6 +40,8 @@ internal sealed class ScheduleSimulation
         _world.Narrate(_job.ToString());
         _checker = new ScheduleChecker(_world, _job) { Started = Ambush };
         _fleet = new(_world, _random, (name, clock) => Add(CreateReplica(name, Skew(clock))));
+        _takeovers = new TakeoverChecker(_world, _checker, () => _fleet.Current);
+        if (TakeoverChecker.AppliesTo(_job, seed)) _world.Store.Lease.Changed += _takeovers.OnLeaseChanged;
         if (_job.HasOperator) Add(new ScheduleOperator(_world, _checker, Skew(new ProcessClock(default))));
     }
 
@@ -137,6 +140,7 @@ internal sealed class ScheduleSimulation
     private void Inject(string kind, ScheduleCandidate candidate)
     {
         if (_world.IsCalm || candidate.IsDead || (kind == "clock jump" && _job.MaxSkew == TimeSpan.Zero)) return;
+        _takeovers.OnFault(candidate);
         switch (kind)
         {
             case "stop":

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Tenure.Leases;
 using Tenure.Records;
 
 namespace Tenure;
@@ -10,8 +11,8 @@ namespace Tenure;
 /// <param name="owner">The election of the candidate that outlives the others.</param>
 internal sealed class CandidateFamily(string owner)
 {
-    /// <summary>Beyond this many elections, all histories are dropped, as at a restart of the process.</summary>
-    private const int MaxHistories = 100_000;
+    /// <summary>Beyond this many elections, all that is known of them is dropped, as at a restart of the process.</summary>
+    private const int MaxElections = 100_000;
 
     private readonly List<object> _shared = [];
 
@@ -31,17 +32,25 @@ internal sealed class CandidateFamily(string owner)
     }
 
     /// <summary>Returns the tokens that this family has seen in an election.</summary>
-    public TokenHistory TokensOf(string election, TimeProvider time)
-    {
-        Dictionary<string, TokenHistory> histories = Share(() => new Dictionary<string, TokenHistory>());
-        lock (histories)
-        {
-            if (histories.TryGetValue(election, out TokenHistory? known)) return known;
-            if (histories.Count == MaxHistories) histories.Clear();
-            return histories[election] = new TokenHistory(time);
-        }
-    }
+    public TokenHistory TokensOf(string election, TimeProvider time) => Of(election, () => new TokenHistory(time));
+
+    /// <summary>
+    /// Returns the timer for the holders of an election's lease. With a timer of its own, a sibling that reads once would take the
+    /// lease of a dead holder for new.
+    /// </summary>
+    public LeaseTimer TimerOf(string election, double drift, TimeProvider time) => Of(election, () => new LeaseTimer(drift, time));
 
     /// <summary>Returns true once for each log event.</summary>
     public bool IsFirstReport(int eventId) => Share(() => new ConcurrentDictionary<int, bool>()).TryAdd(eventId, true);
+
+    private T Of<T>(string election, Func<T> create)
+    {
+        Dictionary<string, T> all = Share(() => new Dictionary<string, T>());
+        lock (all)
+        {
+            if (all.TryGetValue(election, out T? known)) return known;
+            if (all.Count == MaxElections) all.Clear();
+            return all[election] = create();
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Tenure;
 
@@ -29,6 +30,24 @@ internal abstract partial class SqlProvider
 
     /// <summary>Returns a closed connection with the same settings and credentials; null if it cannot.</summary>
     public virtual DbConnection? Copy(DbConnection connection) => (connection as ICloneable)?.Clone() as DbConnection;
+
+    /// <summary>Like <see cref="Copy"/>, but the connection does not wait for the pool. Null if it cannot.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the method, a copy gets the new settings.")]
+    public virtual DbConnection? CopyWithoutPool(DbConnection connection)
+    {
+        if (Server is null) return null;
+        string settings = $"{connection.ConnectionString};Pooling=false";
+
+        // Npgsql and MySqlConnector keep their passwords and TLS callbacks only in this way.
+        if (connection.GetType().GetMethod("CloneWith", [typeof(string)]) is { } cloneWith)
+            return (DbConnection?)cloneWith.Invoke(connection, [settings]);
+
+        // Other drivers hide the password of a connection that has been open, and a failed login may lock the account.
+        DbConnectionStringBuilder keys = new() { ConnectionString = settings };
+        DbConnection? copy = keys.ContainsKey("Password") || keys.ContainsKey("Pwd") ? Copy(connection) : null;
+        copy?.ConnectionString = settings;
+        return copy;
+    }
 
     /// <summary>Whether the driver shares its sessions among open connections.</summary>
     public virtual bool IsMultiplexed(DbConnection connection) => false;
@@ -66,6 +85,12 @@ internal abstract partial class SqlProvider
             return exception.InnerException is not null;
         }
     }
+
+    /// <summary>
+    /// Returns a test for the moment at which the connection is no longer open: whether the driver has lost this transaction's session.
+    /// Unlike <see cref="WasInterrupted"/>, it never holds for a session that is back in the pool. Null for an unknown driver.
+    /// </summary>
+    public virtual Func<bool>? WatchLoss(DbConnection connection, DbTransaction? transaction) => null;
 
     /// <summary>
     /// Precedes the driver's own commit, so that it cannot report success for an aborted transaction. This is for a

@@ -63,6 +63,16 @@ internal sealed class StartupService(IServiceProvider services) : IHostedLifecyc
             runners.Add(new StepRunner(hosted, step, stopping));
         }
 
-        foreach (StepRunner runner in runners) await runner.RunAsync();
+        using CancellationTokenSource over = new();
+        Task leases = Task.WhenAll([.. runners.Skip(1).Select(runner => runner.CreateLeaseAsync(over.Token))]);
+        try
+        {
+            foreach (StepRunner runner in runners) await runner.RunAsync();
+        }
+        finally
+        {
+            await over.CancelAsync();
+            await leases.SuppressThrowing();
+        }
     }
 }

@@ -18,6 +18,13 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
     private readonly ElectionRuntime _runtime = hosted.Election.Runtime;
     private volatile LeaderInfo? _holder;
     private long _remindedAt;
+    private Task _created = Task.CompletedTask;
+
+    /// <summary>
+    /// Takes and releases a lease that is missing, while earlier steps have their turns. Each step would otherwise wait for a lost
+    /// holder of its own. The step's own campaign reports errors.
+    /// </summary>
+    public Task CreateLeaseAsync(CancellationToken over) => _created = CreateIfMissingAsync(over);
 
     /// <exception cref="StartupStepException">The step has failed, or the wait for it has timed out.</exception>
     public async Task RunAsync()
@@ -46,6 +53,14 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
             throw new OperationCanceledException(
                 $"The host was told to stop, or its start timed out, before the startup step '{step.Name}' had succeeded.", stopping);
         }
+    }
+
+    private async Task CreateIfMissingAsync(CancellationToken over)
+    {
+        if (hosted.Election.Backend.Capabilities.MissingLease is not { WaitsIfMissing: true }) return;
+        using LeaderElection candidate = OpenCandidate(tokensAbove: 0);
+        if (await candidate.Backend.Capabilities.ReadLastTokenAsync!(over) > 0) return;
+        await using Leadership? released = await candidate.TryCampaignAsync(over);
     }
 
     /// <summary>Returns null if no lock is needed. It waits by the real clock, because the leases may follow a fake.</summary>
@@ -99,6 +114,8 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
             hosted.Logger.StepAlreadyDone(step.Owner, step.Name, step.Version);
             return true;
         }
+
+        await _created.WaitAsync(wait.Token).SuppressThrowing();
 
         // After a move to another backend, no host would start that could repair the tokens. The version's row keeps this safe.
         using LeaderElection candidate = OpenCandidate(tokensAbove: state.HighestToken);

@@ -10,7 +10,10 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     private readonly RecordElectionOptions _settings;
     private readonly CancellationTokenSource _disposed = new();
     private readonly IVersionedObject _adapter;
+
+    /// <summary>Only this candidate's own reads count here: a lease that is missing again looks like one that is still missing.</summary>
     private readonly LeaseTimer _timer;
+
     private readonly StoreChecks _checks;
     private readonly CheckedTime _date;
 
@@ -36,6 +39,8 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
 
     public bool WaitsIfMissing { get; set; }
 
+    public bool HasFoundLoss { get; private set; }
+
     public Func<CancellationToken, Task<long>> ReadLastTokenAsync => async ended => (await ReadAsync(ended)).Record?.Token ?? 0;
 
     public bool TokensFollowDate => true;
@@ -44,6 +49,8 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     public TimeSpan ReleaseTime => TimeSpan.FromSeconds(3);
 
     private TokenHistory Tokens => field ??= _context.Family.TokensOf(_context.Name, _date);
+
+    private LeaseTimer HolderTimer => field ??= _context.Family.TimerOf(_context.Name, _context.Options.ClockDrift, _context.Runtime.Time);
 
     /// <summary>Creates the backend of one candidate. The options are valid, and nothing is sent yet.</summary>
     public static IElectionBackend Connect(ElectionContext context, Func<string, IVersionedObject> records, RecordElectionOptions settings)
@@ -83,10 +90,15 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
         }
 
         // The leader whose write was lost does not know it yet.
-        if (isLost || (record is null && WaitsIfMissing))
-            duration = duration.AtLeast(known.Lease).AtLeast(_context.Options.LeaseDuration);
-        return new RecordSnapshot(record, found?.Version, _timer.Observe((found?.Version, record?.Write), duration));
+        bool mayBeHeld = HasFoundLoss = isLost || (record is null && WaitsIfMissing);
+        if (mayBeHeld) duration = duration.AtLeast(known.Lease).AtLeast(_context.Options.LeaseDuration);
+        object state = (found?.Version, record?.Write);
+        TimeSpan remaining = _timer.Observe(state, duration);
+        if (!mayBeHeld && record?.Holder is not null) remaining = remaining.AtMost(HolderTimer.Observe(state, duration));
+        return new RecordSnapshot(record, found?.Version, remaining);
     }
+
+    public TimeSpan CountLossFrom(long since) => _timer.Backdate(since);
 
     public ILeaseWatch<RecordSnapshot> CreateWatch() =>
         new RecordWatch(_context, Client, _settings.PollInterval, _disposed.Token);

@@ -141,7 +141,8 @@ internal sealed class ElectionJournal(ElectionContext context)
     }
 
     /// <summary>The health check names only the exception's type, because its message can contain the application's data.</summary>
-    public void WorkFailed(Exception exception, TimeSpan ran) => Health.WorkFailed($"the work failed with {exception.GetType().Name}", ran);
+    public void WorkFailed(Exception exception, TimeSpan ran) =>
+        Health.WorkFailed($"the work failed with {Reason.ForHealth(exception)}", ran);
 
     public void WorkStalled(long token, TimeSpan timeout)
     {

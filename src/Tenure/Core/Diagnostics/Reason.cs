@@ -18,6 +18,11 @@ internal static class Reason
     /// <summary><c>HttpClient</c> does not wrap the socket's error if a server resets a connection that it has just accepted.</summary>
     public static bool IsHttpFailure(Exception failed) => failed is HttpRequestException or SocketException;
 
+    /// <summary>Another exception's message may hold a secret, so only the log has it. A busy fence's says why a takeover waits.</summary>
+    public static string ForHealth(Exception failed) => failed is FenceException { Problem: FenceProblem.Busy }
+        ? $"{failed.GetType().Name}: {OneLine.Of(failed.Message).TrimEnd('.')}"
+        : failed.GetType().Name;
+
     /// <summary>Returns the innermost message, without the full stop at its end.</summary>
     public static string Of(Exception failed)
     {

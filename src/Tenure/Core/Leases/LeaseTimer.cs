@@ -11,6 +11,9 @@ internal sealed class LeaseTimer(double drift, TimeProvider time)
     private readonly Lock _gate = new();
     private object? _state;
     private long _since;
+    private TimeSpan _duration;
+
+    private TimeSpan Remaining => ((_duration * (1 + drift)) - time.GetElapsedTime(_since)).AtLeast(TimeSpan.Zero);
 
     /// <summary>Returns how long a lease that was just read remains valid.</summary>
     /// <param name="state">Equal to the last state only if nobody has written since.</param>
@@ -20,8 +23,18 @@ internal sealed class LeaseTimer(double drift, TimeProvider time)
         lock (_gate)
         {
             if (!state.Equals(_state)) (_state, _since) = (state, time.GetTimestamp());
-            TimeSpan left = (duration * (1 + drift)) - time.GetElapsedTime(_since);
-            return left > TimeSpan.Zero ? left : TimeSpan.Zero;
+            _duration = duration;
+            return Remaining;
+        }
+    }
+
+    /// <summary>Counts the last state as unchanged since this timestamp, and returns how long it then remains valid.</summary>
+    public TimeSpan Backdate(long since)
+    {
+        lock (_gate)
+        {
+            _since = Math.Min(_since, since);
+            return Remaining;
         }
     }
 

@@ -179,8 +179,7 @@ internal sealed class GroupJournal
 
         Exception exception = failure.Thrown!;
         _partitionLog.PartitionFailed(token.Scope, token.Number, exception);
-        // The exception's message may hold a secret, so only the log has it.
-        string message = $"the work of {Subject(token)} failed with {exception.GetType().Name}";
+        string message = $"the work of {Subject(token)} failed with {Reason.ForHealth(exception)}";
         if (stillOwns) _election.Health.WorkFailed(message, TimeSpan.Zero);
     }
 
@@ -188,7 +187,7 @@ internal sealed class GroupJournal
     {
         _log.GroupRaiseFailed(Name, count, exception);
         Instruments.Failures.Add(count, _election.Journal.Tags);
-        _election.Health.WorkFailed($"raising the fences failed with {exception.GetType().Name}", TimeSpan.Zero);
+        _election.Health.WorkFailed($"raising the fences failed with {Reason.ForHealth(exception)}", TimeSpan.Zero);
     }
 
     public void Stalled(FencingToken token, TimeSpan timeout)

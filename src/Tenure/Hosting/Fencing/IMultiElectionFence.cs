@@ -8,4 +8,7 @@ internal interface IMultiElectionFence : IFence
 
     /// <summary>Returns the highest token of each election in the fence's resource. Any of them may have such an origin.</summary>
     Task<List<FencingToken>> ListTokensAsync(CancellationToken cancellationToken);
+
+    /// <summary>The same as a mere hint, which also comes while the application uses all connections.</summary>
+    Task<List<FencingToken>> PeekTokensAsync(CancellationToken cancellationToken) => ListTokensAsync(cancellationToken);
 }

@@ -9,14 +9,13 @@ internal class DataSourceFence(SqlFence sqlFence, DbDataSource source) : IDataba
 
     public DbDataSource Source => source;
 
+    public SpareConnection Spare => LazyInitializer.EnsureInitialized(ref field, () => new SpareConnection(sqlFence, this));
+
     private JobRaiser Jobs => LazyInitializer.EnsureInitialized(ref field, () => new JobRaiser(sqlFence, this));
 
-    public async Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default)
-    {
-        CallerContext.Leave();
-        if (await Jobs.TryRaiseAsync(token, cancellationToken)) return;
-        await UseAsync((fence, connection) => fence.EnsureRaisedAsync(connection, token, cancellationToken), cancellationToken);
-    }
+    public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Spare.RaiseAsync([token], async () =>
+        await Jobs.TryRaiseAsync(token, cancellationToken)
+        || await UseAsync((fence, connection) => fence.EnsureRaisedAsync(connection, token, cancellationToken), cancellationToken));
 
     public Task<ServerStatus?> ReadServerAsync(CancellationToken cancellationToken) => sqlFence.ReadServerAsync(this, cancellationToken);
 
@@ -29,7 +28,20 @@ internal class DataSourceFence(SqlFence sqlFence, DbDataSource source) : IDataba
     protected async Task<T> UseAsync<T>(Func<SqlFence, DbConnection, Task<T>> action, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        await using DbConnection connection = await source.OpenConnectionAsync(cancellationToken);
+        await using DbConnection connection = await OpenAsync(cancellationToken);
         return await action(sqlFence, connection);
+    }
+
+    private async Task<DbConnection> OpenAsync(CancellationToken cancellationToken)
+    {
+        Spare.CountOpening(1);
+        try
+        {
+            return await source.OpenConnectionAsync(cancellationToken);
+        }
+        finally
+        {
+            Spare.CountOpening(-1);
+        }
     }
 }

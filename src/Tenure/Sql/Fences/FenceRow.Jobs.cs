@@ -92,7 +92,7 @@ internal sealed partial class FenceRow
     private async Task<FenceStatus> ReadOrAddJobAsync(CancellationToken cancellationToken)
     {
         await using DbCommand read = JobCommand(table.ReadJob);
-        (FenceStatus status, bool isMember) = await ReadAsync(read, cancellationToken);
+        (FenceStatus status, bool isMember, _) = await ReadAsync(read, cancellationToken);
         if (isMember) return status;
 
         // The set's row shows that this table was provisioned, so a job without a row has had no leader here.

@@ -146,7 +146,8 @@ internal sealed partial class FenceRow
         try
         {
             await using DbCommand read = JobSet is null ? Command(table.Read) : JobCommand(table.ReadJob);
-            return await ReadAsync(read, cancellationToken);
+            (FenceStatus status, bool isMember, _) = await ReadAsync(read, cancellationToken);
+            return (status, isMember);
         }
         catch (FenceException missing) when (missing.Problem == FenceProblem.NotProvisioned)
         {

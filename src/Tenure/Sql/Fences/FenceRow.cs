@@ -232,7 +232,9 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     {
         string statement = OwnsTransaction ? table.LockOwned : table.Lock;
         await using DbCommand command = Command(probe is null ? statement : $"{probe};\n{statement}", transaction, token);
-        (FenceStatus status, bool isSeen) = await ReadAsync(command, cancellationToken, expected: token, hasProbe: probe is not null);
+        (FenceStatus status, bool isSeen, long? id) = await ReadAsync(command, cancellationToken, token, hasProbe: probe is not null);
+        if (id is not null && Provider.WatchLoss(connection, transaction) is { } isLost)
+            FencedConnection.Of(connection).Session = new FencedSession(this, token, id.Value, isLost);
         table.Show(connection, transaction, token);
         bool isAccepted = Has(token, status) && isSeen;
         if (!isAccepted) await KeepSessionAsync(transaction, cancellationToken);
@@ -297,9 +299,9 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
 
     /// <param name="command">Selects the row.</param>
     /// <param name="cancellationToken">Stops the command.</param>
-    /// <param name="expected">The token that the row probably has. Then nobody has to parse it.</param>
+    /// <param name="expected">The token of a <see cref="FenceTable.Lock"/>. The row probably has it, and then needs no parsing.</param>
     /// <param name="hasProbe">Whether the command begins with <see cref="FenceTable.ReadInSnapshot"/>.</param>
-    private async Task<(FenceStatus Status, bool IsSeen)> ReadAsync(
+    private async Task<(FenceStatus Status, bool IsSeen, long? Id)> ReadAsync(
         DbCommand command, CancellationToken cancellationToken, FencingToken? expected = null, bool hasProbe = false)
     {
         CallerContext.Leave();
@@ -309,10 +311,12 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
             bool isOld = hasProbe && !(await row.ReadAsync(cancellationToken) && row.GetInt64(0) == expected?.Number);
             if (hasProbe) await row.NextResultAsync(cancellationToken);
             if (!await row.ReadAsync(cancellationToken))
-                return IsCreatedByRaise ? (new FenceStatus(scope, Highest: null), false) : throw NotProvisioned();
+                return IsCreatedByRaise ? (new FenceStatus(scope, Highest: null), false, null) : throw NotProvisioned();
             // The column's width depends on the database, and Npgsql's data source for native code widens no integer.
             bool isSeen = !isOld && row.FieldCount > 3 && !row.IsDBNull(3) && Convert.ToInt64(row.GetValue(3), provider: null) == 0;
-            return (Status(StoredFence.Of(row), expected), isSeen);
+            bool hasId = expected is not null && table.EndLost is not null;
+            long? id = hasId ? Convert.ToInt64(row.GetValue(row.FieldCount - 1), provider: null) : null;
+            return (Status(StoredFence.Of(row), expected), isSeen, id);
         }
         catch (DbException exception) when (Classify(exception) == SqlErrorKind.NoTable)
         {

@@ -180,6 +180,12 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// <summary>Lists those stragglers that can be ended at once.</summary>
     public virtual string? IdleStragglers => Stragglers;
 
+    /// <summary>
+    /// Ends the session of the fenced transaction <c>@lost</c>, if that is still open. The last column of <see cref="Lock"/> has this
+    /// number. Null if a user cannot end its own sessions.
+    /// </summary>
+    public virtual string? EndLost => null;
+
     /// <summary>What a user needs to end the sessions of other users.</summary>
     public virtual string? RightToEnd => null;
 

@@ -20,6 +20,9 @@ internal sealed class FencedConnection
     /// <summary>What happens if it is opened again.</summary>
     public ReopenCheck? Reopening { get; set; }
 
+    /// <summary>The session of its latest fenced transaction, until it is closed.</summary>
+    public FencedSession? Session { private get; set; }
+
     /// <summary>Returns null if no fence has used the connection.</summary>
     public static FencedConnection? Find(DbConnection connection) => States.TryGetValue(connection, out var state) ? state : null;
 
@@ -28,6 +31,9 @@ internal sealed class FencedConnection
     /// <summary>A command may still name the transaction of a session that has ended.</summary>
     private void OnStateChange(object sender, StateChangeEventArgs change)
     {
+        FencedSession? session = Session;
+        Session = null;
         if (change.CurrentState == ConnectionState.Open) Checked = null;
+        else session?.OnClosed();
     }
 }

@@ -8,9 +8,14 @@ internal interface IDatabaseFence : IMultiElectionFence, IServerProbe
     /// <summary>Identifies the database, which need not exist yet. It throws if only a work knows the database.</summary>
     DbDataSource Source { get; }
 
+    SpareConnection Spare { get; }
+
     /// <summary>Runs an action on an open connection. Returns the default value if only a work knows the database.</summary>
     Task<T?> UseAsync<T>(Func<SqlFence, DbConnection, Task<T>> action, CancellationToken cancellationToken);
 
     async Task<List<FencingToken>> IMultiElectionFence.ListTokensAsync(CancellationToken cancellationToken) =>
         await UseAsync((fence, connection) => fence.ListTokensAsync(connection, cancellationToken), cancellationToken) ?? [];
+
+    Task<List<FencingToken>> IMultiElectionFence.PeekTokensAsync(CancellationToken cancellationToken) =>
+        Spare.PeekTokensAsync(cancellationToken);
 }

@@ -61,7 +61,8 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
     /// </remarks>
     public override string Lock => field ??= $"""
         SELECT format, number, token, 0,
-            GET_LOCK({Mark("@token", "CONNECTION_ID()")}, 0), GET_LOCK({Mark(Election(Name), "CONNECTION_ID()")}, 0){AndUnreset}
+            GET_LOCK({Mark("@token", "CONNECTION_ID()")}, 0), GET_LOCK({Mark(Election(Name), "CONNECTION_ID()")}, 0){AndUnreset},
+            CONNECTION_ID()
         FROM {Name} WHERE scope = @scope LOCK IN SHARE MODE
         """;
 
@@ -115,6 +116,9 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
     public override string IdleStragglers => SessionsWith(Election(Name), " AND session.command = 'Sleep'");
 
     public override string MarkSession => Lock;
+
+    /// <remarks>A server that has restarted uses the numbers again.</remarks>
+    public override string EndLost => field ??= $"DO 0; KILL IF(IS_USED_LOCK({Mark("@token", "@lost")}) = @lost, @lost, 0)";
 
     public override string RightToEnd => "PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB";
 

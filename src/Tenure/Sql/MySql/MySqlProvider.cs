@@ -95,6 +95,14 @@ internal sealed class MySqlProvider : SqlProvider
 
     public override bool CannotEndSession(DbException exception) => ErrorNumber(exception) is 1094 or 1095;
 
+    public override Func<bool>? WatchLoss(DbConnection connection, DbTransaction? transaction) => connection.GetType().Namespace switch
+    {
+        _ when transaction is null => null,
+        "MySqlConnector" => () => WasInterrupted(connection, transaction),
+        MySqlPool.OraclesDriver => MySqlPool.WatchOraclesSession(connection),
+        _ => null,
+    };
+
     public override string Literal(string text) => $"_ascii x'{Convert.ToHexString(Encoding.ASCII.GetBytes(text))}'";
 
     /// <remarks>

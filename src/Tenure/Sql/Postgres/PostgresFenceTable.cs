@@ -51,7 +51,7 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
     /// </remarks>
     public override string Lock { get; } =
         $"SELECT format,number,token,num_nulls(set_config('{Shown}',@token,true),{Mark(Key("@token"))},"
-        + $"{SetChecked(name, "CASE token WHEN @token THEN token END")})"
+        + $"{SetChecked(name, "CASE token WHEN @token THEN token END")}),txid_current()"
         + $"FROM {name} WHERE scope=@scope FOR SHARE";
 
     /// <remarks>Only a transaction that can commit can set a savepoint. Both statements share one round trip.</remarks>
@@ -105,6 +105,17 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
             AND classid = (SELECT {SessionKey}::oid FROM {Name} AS fence WHERE fence.scope = @scope)
         """;
 
+    /// <remarks>
+    /// A pooler gives a session to others, so the number is that of the transaction. After a failover, another one may have it, but
+    /// hardly with the election's mark. A commit that waits for a standby must not become visible before that has it.
+    /// </remarks>
+    public override string EndLost => field ??= $"""
+        SELECT {EndHolder} FROM pg_locks AS holder
+        WHERE holder.locktype = 'advisory' AND holder.objsubid = 1 AND {HasElectionBits("@scope")} AND holder.pid IN (
+            SELECT pid FROM pg_stat_activity
+            WHERE backend_xid::text = (@lost % 4294967296)::text AND wait_event IS DISTINCT FROM 'SyncRep')
+        """;
+
     public override string RightToEnd => "the role pg_signal_backend";
 
     /// <remarks>A prepared transaction has no session that somebody could end.</remarks>
@@ -130,7 +141,7 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
     public static string IsHolder => $"""
         holder.locktype = 'advisory' AND holder.mode = 'ShareLock' AND holder.granted AND holder.objsubid = 1
             AND holder.database = (SELECT oid FROM pg_database WHERE datname = current_database())
-            AND ({HeldKey} # hashtextextended(fence.scope, 0)) >> {64 - ElectionBits} IN (0, -1)
+            AND {HasElectionBits("fence.scope")}
             AND (holder.pid, fence.tableoid) IN (SELECT pid, relation FROM pg_locks WHERE mode = 'RowShareLock')
         """;
 
@@ -171,6 +182,8 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
 
     /// <summary>Marks the session for a token, in a statement on the fence's row.</summary>
     public static string MarkOf(string token) => Mark(Key(token));
+
+    private static string HasElectionBits(string scope) => $"({HeldKey} # hashtextextended({scope}, 0)) >> {64 - ElectionBits} IN (0, -1)";
 
     private static string MayEndAs(string user) => $"""
         EXISTS (

@@ -121,6 +121,22 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override bool IsMultiplexed(DbConnection connection) => PostgresPooler.IsMultiplexed(connection);
 
+    /// <remarks>
+    /// A copy lacks the certificates of <c>UseRootCertificate</c>, and would trust other servers. Multiplexing needs the pool.
+    /// </remarks>
+    public override DbConnection? CopyWithoutPool(DbConnection connection)
+    {
+        DbConnectionStringBuilder settings = new() { ConnectionString = connection.ConnectionString };
+        string[] pairs =
+        [
+            .. from string key in settings.Keys
+               select $"{key}={settings[key]}".Replace(" ", "", StringComparison.Ordinal).ToUpperInvariant(),
+        ];
+        bool mayHaveRoots = pairs.Any(pair => pair is "SSLMODE=VERIFYCA" or "SSLMODE=VERIFYFULL")
+            && !pairs.Any(pair => pair.StartsWith("ROOTCERTIFICATE=", StringComparison.Ordinal));
+        return mayHaveRoots || IsMultiplexed(connection) ? null : base.CopyWithoutPool(connection);
+    }
+
     public override bool MayBeBehindPooler(FenceRow row) => PostgresPooler.MayServe(row);
 
     public override void ExcludeFromPool(DbConnection connection) => NpgsqlPool.Exclude(connection);
@@ -137,13 +153,17 @@ internal sealed class PostgresProvider : SqlProvider
     /// <remarks>
     /// Npgsql's transaction throws once it is disposed, which would cost an exception each time a connection is closed.
     /// </remarks>
-    [UnconditionalSuppressMessage(
-        "Trimming", "IL2075", Justification = "If the property is trimmed, the transaction has the same information.")]
     public override bool WasInterrupted(DbConnection connection, DbTransaction transaction) =>
-        connection.GetType().GetProperty("FullState")?.GetValue(connection) is ConnectionState state
-            ? state != ConnectionState.Closed
-            : base.WasInterrupted(connection, transaction);
+        IsBroken(connection) ?? base.WasInterrupted(connection, transaction);
+
+    public override Func<bool> WatchLoss(DbConnection connection, DbTransaction? transaction) => () => IsBroken(connection) == true;
 
     /// <remarks>A savepoint fails in an aborted transaction, and Npgsql sends it in the commit's round trip.</remarks>
     public override Task PrepareCommitAsync(DbTransaction transaction) => transaction.SaveAsync("tenure");
+
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Npgsql's own code uses the property.")]
+    private static bool? IsBroken(DbConnection connection) =>
+        connection.GetType().GetProperty("FullState")?.GetValue(connection) is ConnectionState state
+            ? state != ConnectionState.Closed
+            : null;
 }

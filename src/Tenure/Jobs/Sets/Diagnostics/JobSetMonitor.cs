@@ -49,6 +49,8 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         List<string> details = [];
         if (failedTicks > 0) details.Add($"failed ticks to run again or dismiss: {failedTicks} ({failedJobs})");
         if (unread > 0) details.Add($"{unread} have not been read yet");
+        if (jobs.Count(job => job.Visit is { WaitsForLostLease: true }) is > 0 and int waiting)
+            details.Add($"{waiting} wait for up to one lease, because the backend lacks their leases and may have lost them");
         if (dispatcher.HasWaiting) details.Add($"further jobs wait, because of {nameof(JobSetOptions.MaxConcurrentRuns)}");
         return new WorkloadStatus([.. ProblemsOfSet(), .. ofJobs, .. ofSources])
         {

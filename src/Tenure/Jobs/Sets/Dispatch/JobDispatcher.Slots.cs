@@ -21,9 +21,45 @@ internal sealed partial class JobDispatcher
         }
     }
 
+    public bool HasFreeSlot
+    {
+        get
+        {
+            lock (_gate) return _queue.HasFreeSlot;
+        }
+    }
+
     /// <summary>Without batches, a lookahead would only take more connections than there are slots.</summary>
     private bool AllowsLookahead => _isLookaheadForced
         || (Set.Backend.Capabilities.BatchesRequests && Site.Fences.All(fence => fence is IMultiElectionFence { BatchesRaises: true }));
+
+    /// <inheritdoc cref="JobQueue.HasBacklog"/>
+    public bool HasBacklog(long by)
+    {
+        lock (_gate) return _queue.HasBacklog(by);
+    }
+
+    /// <summary>Reads the waiting jobs whose fences show a leader that this replica has not seen.</summary>
+    public void OnRaised(List<FencingToken> tokens)
+    {
+        long now = Now;
+        lock (_gate)
+        {
+            foreach (FencingToken token in tokens)
+            {
+                if (Find(token.Scope) is { } job && token.Number > job.State?.Token) _queue.OnRaised(job.Name, token.Number, now);
+            }
+        }
+
+        Wake();
+    }
+
+    /// <inheritdoc cref="JobQueue.OnStandby"/>
+    public void OnStandby(string job)
+    {
+        lock (_gate) _queue.OnStandby(job);
+        Wake();
+    }
 
     public bool TryTakeSlot()
     {

@@ -18,8 +18,11 @@ internal sealed record JobKnowledge
     /// <summary>When the record had this state, by the clock of the ticks.</summary>
     public long? AsOf { get; private init; }
 
-    /// <summary>Since which timestamp a record that nobody has led has had this version.</summary>
-    public (string? Version, long Since) Unclaimed { get; init; }
+    /// <summary>Null unless the wait for a lost lease has begun, and no run can have started since.</summary>
+    public LossWait? LossWait { get; init; }
+
+    /// <summary>Whether the store has lost the record during a run, and nobody has raised the fences since.</summary>
+    public bool HasLostRun { get; init; }
 
     /// <summary>A run whose result may not be stored yet.</summary>
     public RunState? LastEnded { get; init; }
@@ -43,6 +46,15 @@ internal sealed record JobKnowledge
 
         int needed = state.Runs.TakeWhile(run => run.IsRerun || run.Status != RunStatus.Succeeded).Count() + 1;
         if (needed < state.Runs.Count) state = state with { Runs = [.. state.Runs.Take(needed)] };
-        return this with { State = state, AsOf = now, Rules = Rules?.After(state, now) };
+        bool hasLostRun = state.Token == 0 && (HasLostRun || State?.Last is { Status: RunStatus.Running });
+        return this with { State = state, AsOf = now, Rules = Rules?.After(state, now), HasLostRun = hasLostRun };
     }
 }
+
+/// <summary>
+/// When a replica has seen that a job's lease may be lost. A leader claims the record before it runs the job, and a store that loses
+/// the record has another version of it afterwards. So the wait continues across visits for as long as the claim is the same.
+/// </summary>
+/// <param name="Claim">The record's token, or its version if nobody has led the job.</param>
+/// <param name="Since">A timestamp.</param>
+internal sealed record LossWait((long Token, string? Version) Claim, long Since);

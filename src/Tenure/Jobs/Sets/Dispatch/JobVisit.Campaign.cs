@@ -11,6 +11,8 @@ internal sealed partial class JobVisit
     /// <summary>Most runs have ended this long after their tick, and need no standby.</summary>
     private static readonly TimeSpan ShortRun = TimeSpan.FromMilliseconds(500);
 
+    public bool WaitsForLostLease { get; private set; }
+
     /// <summary>Returns null if this replica no longer needs the lease.</summary>
     private async Task<Leadership?> TryWinAsync(CancellationToken stopping)
     {
@@ -18,8 +20,7 @@ internal sealed partial class JobVisit
         Task standby = Task.CompletedTask;
         try
         {
-            await PrepareAsync(over.Token);
-            if (!_record.NeedsLease) return null;
+            if (!await PrepareAsync(over.Token)) return null;
             Task<Leadership> campaign = _record.Candidate.CampaignAsync(over.Token).AsTask();
             standby = WatchAsStandbyAsync(over.Token);
             await Task.WhenAny(campaign, standby);
@@ -34,22 +35,38 @@ internal sealed partial class JobVisit
         }
     }
 
-    private async Task PrepareAsync(CancellationToken over)
+    /// <summary>Reads the lease, and returns whether to campaign.</summary>
+    private async Task<bool> PrepareAsync(CancellationToken over)
     {
         if (await _record.Candidate.GetLeaderAsync(over) is { } leader)
         {
-            _slot.Release();
+            StandBy();
             long now = dispatcher.Now;
             long untilDue = Math.Clamp((Known.Rules!.DueAt(Known.State!, now) ?? now) - now, 0, OnDemandRules.LeadTime);
             Task shortRun = Runtime.DelayAsync(TimeSpan.FromMilliseconds(untilDue) + ShortRun, over);
             await (dispatcher.Set.Peers?.WaitUnlessCrashedAsync(shortRun, leader) ?? shortRun);
             await _record.RefreshAsync(isStandby: false, over);
+            return _record.NeedsLease;
         }
-        else if (_record.Candidate.Backend.Capabilities.MissingLease is { } missing && Known.Unclaimed.Version is not null)
+
+        if (_record.ContinueLossWait() is var wait && wait > TimeSpan.Zero)
         {
-            // The store has kept the record for longer than any lease that it may have lost before.
-            if (Runtime.Time.GetElapsedTime(Known.Unclaimed.Since) > Options.LeaseDuration) missing.WaitsIfMissing = false;
+            // A store usually loses all leases at once, so this takes neither a slot nor requests. The next visit checks the claim.
+            StandBy();
+            WaitsForLostLease = _isUnfinished = true;
+            await Runtime.DelayAsync(wait.RoundUpToMilliseconds(), over);
+            return false;
         }
+
+        if (IsStandby && _record.HasOpenRun) StandBy();
+        return _record.NeedsLease && _mayLead;
+    }
+
+    private void StandBy()
+    {
+        _slot.Release();
+        if (!_mayLead) dispatcher.OnStandby(job.Name);
+        _mayLead = true;
     }
 
     /// <summary>Runs beside the campaign, and returns when that is no longer needed.</summary>

@@ -28,18 +28,24 @@ internal sealed partial class JobVisit : IScheduleOwner
         if (state is not { AliasOf: null })
         {
             // The next visit restores the record from what this replica remembers.
-            _hasLostRecord = true;
+            _isUnfinished = true;
             _yielding.Cancel();
             return;
         }
 
         SetFailure(null);
         _record.Observe(state);
+
+        // The fences have been raised by now.
+        if (_record.Known.HasLostRun) _record.Known = _record.Known with { HasLostRun = false };
         bool isRunning = state.Last is { Status: RunStatus.Running };
         _slot.HasServedRun |= isRunning && state.Token == leadership.Token.Number;
         bool mustMakeRoom = dispatcher.HasWaiting || _slot.IsForCrashRetry || Runtime.Time.GetElapsedTime(_turnBegan) > MaxTurn;
         bool hasHadTurn = _slot.HasServedRun && !isRunning && mustMakeRoom;
-        if (hasHadTurn || !_record.NeedsLease || !_slot.TryBegin(NextRetry)) _yielding.Cancel();
+
+        // Without a slot, the leader only stores that the former one's run was interrupted.
+        bool lacksSlot = IsStandby && !isRunning;
+        if (hasHadTurn || lacksSlot || !_record.NeedsLease || !_slot.TryBegin(NextRetry)) _yielding.Cancel();
 
         long now = dispatcher.Now;
         long due = _record.Known.Rules!.DueAt(state, now) ?? now;

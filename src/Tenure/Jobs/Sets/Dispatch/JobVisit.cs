@@ -5,7 +5,8 @@ namespace Tenure.Jobs;
 /// <summary>
 /// The time in which a replica attends to one job. It reads the record. If it has a slot and the job is due, it also campaigns,
 /// and then leads, or stands by without the slot until the record shows that no leader is needed. A visit of the
-/// <see cref="Lookahead"/> campaigns before it has its slot.
+/// <see cref="Lookahead"/> campaigns before it has its slot. A takeover needs no slot until the next start, because the former
+/// leader's locks may be what keeps all slots busy (ADR 87).
 /// </summary>
 internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job, VisitKind kind)
 {
@@ -13,10 +14,10 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
     private readonly CancellationTokenSource _yielding = new();
     private readonly RecordSync _record = new(dispatcher, job) { IsInBurst = kind == VisitKind.Ahead };
     private readonly SideReader _beside = new(dispatcher, job);
-    private readonly bool _mayLead = kind != VisitKind.Read;
     private readonly Slot _slot = new(dispatcher, kind);
+    private bool _mayLead = kind != VisitKind.Read;
     private bool _hasLed;
-    private bool _hasLostRecord;
+    private bool _isUnfinished;
 
     public JobKnowledge Known => _beside.Refresh(_record.Known);
 
@@ -31,13 +32,20 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
 
     private bool IsHeldBack => !dispatcher.Admits(NextRetry);
 
+    /// <summary>A read does so only if another replica may be at work, and no visit with a slot would find that soon.</summary>
+    private bool ReadsLease => _mayLead ? !IsHeldBack : _record.HasOpenRun || !dispatcher.HasFreeSlot;
+
     private CrashRetry NextRetry =>
         _record.Known is { State: { } state, Rules: { } rules }
             ? CrashRetries.KindOf(rules.Plan, state, dispatcher.Now)
             : CrashRetry.None;
 
-    /// <summary>Has the record read at once if the visit leads. Another visit follows in any case.</summary>
-    public void ReadBeside(TrackedJob current) => _beside.Request(current);
+    /// <summary>Has the record read at once if the visit leads or only waits. Another visit follows in any case.</summary>
+    public void ReadBeside(TrackedJob current)
+    {
+        _beside.Request(current);
+        if (WaitsForLostLease) Yield();
+    }
 
     /// <summary>Ends the visit before its next start. A run in progress goes on.</summary>
     public void Yield() => _ = Runtime.Run(() => _yielding.Cancel());
@@ -51,12 +59,12 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
         {
             using RecordSync opened = _record;
             await _record.OpenAsync(stopping);
-            if (_mayLead && _record.NeedsLease && !IsHeldBack) failure = await TakeTurnAsync(stopping);
+            if (_record.NeedsLease && ReadsLease) failure = await TakeTurnAsync(stopping);
 
             // A read does not show that a campaign or a fence works again.
             bool stillWaits = _record.NeedsLease && !_mayLead;
             if (!stillWaits || Known.Failure?.Kind == JobSetMonitor.Unreadable) SetFailure(failure);
-            if (!_hasLostRecord) result = NextWait();
+            if (!_isUnfinished) result = NextWait();
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
@@ -85,7 +93,8 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
             return Known.Rules!.Plan.NeedsHeartbeat ? new VisitResult.Observes(now) : new VisitResult.WaitsForRetries(wakeAt!.Value);
 
         bool isLate = !_hasLed && _record.NeedsLease && wakeAt + OnDemandRules.LeadTime <= now;
-        return isLate ? new VisitResult.WaitsForSlot(wakeAt!.Value) : new VisitResult.Sleeps(wakeAt);
+        bool followsCrash = Known.State?.Last is { } last && (last.Status == RunStatus.Running || CrashRetries.HasCrashed(last));
+        return isLate ? new VisitResult.WaitsForSlot(wakeAt!.Value, followsCrash) : new VisitResult.Sleeps(wakeAt);
     }
 
     private void SetFailure(ElectionProblem? failure) => _record.Known = _record.Known with { Failure = failure };
@@ -99,7 +108,7 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
         if (IsStandby)
         {
             await _record.RefreshAsync(isStandby: false, stopping);
-            if (!_record.NeedsLease || !_slot.TryTake()) return null;
+            if (!_record.NeedsLease || !(_slot.TryTake() || _record.HasOpenRun)) return null;
         }
 
         using (CancellationTokenSource over = new())

@@ -25,7 +25,11 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     /// <summary>The whole record, as it was last read or corrected.</summary>
     public Versioned<ScheduleState?>? LastRead { get; private set; }
 
-    public bool NeedsLease => Known is { State: { } state, Rules: { } rules } && rules.NeedsLease(state, dispatcher.Now);
+    public bool NeedsLease =>
+        Known is { State: { } state, Rules: { } rules } known && (known.HasLostRun || rules.NeedsLease(state, dispatcher.Now));
+
+    /// <summary>Whether a run has no result, so that its replica may still have locks.</summary>
+    public bool HasOpenRun => Known is { HasLostRun: true } or { State.Last.Status: RunStatus.Running };
 
     private bool HasSource => _definition.ScheduleName is not null;
 
@@ -105,7 +109,21 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         Known = Known with { HasLoggedConflict = hasConflict };
     }
 
+    /// <summary>Call it after a read of the lease. Returns how long a holder that the store has lost may still be at work.</summary>
+    public TimeSpan ContinueLossWait()
+    {
+        if (Candidate.Backend.Capabilities.MissingLease is not { HasFoundLoss: true } missing) return TimeSpan.Zero;
+        LossWait wait = Known.LossWait ?? BeginLossWait();
+        Known = Known with { LossWait = wait };
+        return missing.CountLossFrom(wait.Since);
+    }
+
     public void Dispose() => _candidate?.Dispose();
+
+    private static (long Token, string? Version) ClaimIn(Versioned<ScheduleState?> seen) =>
+        seen.State is { Token: > 0 and long token } ? (token, null) : (0, seen.Version);
+
+    private LossWait BeginLossWait() => new(ClaimIn(LastRead!), Set.Runtime.Time.GetTimestamp());
 
     private Task<Versioned<ScheduleState?>> ReadFirstAsync(string election, CancellationToken cancellationToken)
     {
@@ -197,8 +215,8 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
             if (corrected is not null) return corrected;
         }
 
-        string? unclaimed = state.Token == 0 ? seen.Version : null;
-        if (Known.Unclaimed.Version != unclaimed) Known = Known with { Unclaimed = (unclaimed, Set.Runtime.Time.GetTimestamp()) };
+        // Any lease that the store has lost with an earlier record was granted before this one was found.
+        if (Known.LossWait?.Claim != ClaimIn(seen)) Known = Known with { LossWait = state.Token == 0 ? BeginLossWait() : null };
         if (Known.Rules is { } own) Report(own.Plan, state);
         Observe(state);
         return Known.Rules?.Correct(state, isStandby, dispatcher.Now);

@@ -14,9 +14,9 @@ internal sealed class DataSourceGroupFence(SqlFence sqlFence, DbDataSource sourc
 
     public Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(
         IReadOnlyList<FencingToken> tokens, RaiseProgress? progress, CancellationToken cancellationToken) =>
-        UseAsync(
+        Spare.RaiseAsync(tokens, () => UseAsync(
             (fence, connection) => fence.RaiseAsync(connection, tokens, progress, cancellationToken),
-            cancellationToken);
+            cancellationToken));
 
     public Task<FenceStatus> GetPartitionStatusAsync(string partition, CancellationToken cancellationToken = default) =>
         UseAsync((fence, connection) => fence.GetPartitionStatusAsync(connection, partition, cancellationToken), cancellationToken);

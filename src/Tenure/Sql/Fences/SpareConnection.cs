@@ -1,0 +1,86 @@
+using System.Data.Common;
+using System.Transactions;
+
+namespace Tenure;
+
+/// <summary>
+/// One connection outside the application's pool, for a takeover. Requests that wait for a failed replica's locks can fill that pool,
+/// and the raise that would end its sessions then gets no connection. This one lacks what interceptors do, so it stores nothing.
+/// </summary>
+#pragma warning disable CA1001 // A SemaphoreSlim needs no disposal unless its wait handle is used.
+internal sealed class SpareConnection(SqlFence fence, IDatabaseFence database)
+#pragma warning restore CA1001
+{
+    /// <summary>How long a call waits for the pool. It exceeds the time that a former leader's transactions have to finish.</summary>
+    private static readonly TimeSpan PoolTime = TimeSpan.FromMilliseconds(2 * FenceTable.WaitTimeout);
+
+    private readonly SemaphoreSlim _turn = new(1);
+    private int _opening;
+
+    /// <summary>Counts the fence's calls that have no connection from the pool yet.</summary>
+    public void CountOpening(int change) => Interlocked.Add(ref _opening, change);
+
+    /// <summary>Runs a raise. If it waits for the pool, this ends the former leaders' transactions meanwhile.</summary>
+    public Task<T> RaiseAsync<T>(IReadOnlyList<FencingToken> tokens, Func<Task<T>> raise) => RunBesideAsync(raise, async (spare, over) =>
+    {
+        foreach (FencingToken token in tokens)
+        {
+            FenceRow row = fence.Row(spare, token);
+            await row.EndAsync(await row.HoldersAsync(token, over), token, over);
+        }
+    });
+
+    /// <inheritdoc cref="IMultiElectionFence.PeekTokensAsync"/>
+    public async Task<List<FencingToken>> PeekTokensAsync(CancellationToken cancellationToken)
+    {
+        TaskCompletionSource<List<FencingToken>> spared = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // Oracle's driver blocks while it waits for its pool, and a wait that is cancelled keeps the next one from waking up.
+        Task<List<FencingToken>> pooled = RunBesideAsync(
+            () => Task.Run(() => database.ListTokensAsync(cancellationToken), cancellationToken),
+            async (spare, over) => spared.SetResult(await fence.ListTokensAsync(spare, over)));
+        _ = pooled.ContinueWith(ended => ended.Exception, TaskScheduler.Default);
+        return await await Task.WhenAny(pooled, spared.Task);
+    }
+
+    private async Task<T> RunBesideAsync<T>(Func<Task<T>> pooled, Func<DbConnection, CancellationToken, Task> action)
+    {
+        CallerContext.Leave();
+        using CancellationTokenSource over = new();
+        _ = UseIfPoolIsSlowAsync(action, over.Token);
+        try
+        {
+            return await pooled();
+        }
+        finally
+        {
+            over.Cancel();
+        }
+    }
+
+    /// <summary>The call that uses the pool reports any error that lasts.</summary>
+    private async Task UseIfPoolIsSlowAsync(Func<DbConnection, CancellationToken, Task> action, CancellationToken over)
+    {
+        do await Task.Delay(PoolTime, over).SuppressThrowing();
+        while (!over.IsCancellationRequested && Volatile.Read(ref _opening) == 0);
+        if (!over.IsCancellationRequested) await UseAsync(action, over).SuppressThrowing();
+    }
+
+    private async Task UseAsync(Func<DbConnection, CancellationToken, Task> action, CancellationToken over)
+    {
+        await _turn.WaitAsync(over);
+        try
+        {
+            using TransactionScope outside = new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
+            await using DbConnection pooled = database.Source.CreateConnection();
+            await using DbConnection? spare = fence.Row(pooled, fence.Scope).Provider.CopyWithoutPool(pooled);
+            if (spare is null) return;
+            await spare.OpenAsync(over);
+            await action(spare, over);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+}

@@ -1,0 +1,249 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
+using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
+using Tenure.Records;
+using Tenure.Tests.Hosting;
+using Tenure.Tests.Records;
+
+namespace Tenure.Tests.JobSets;
+
+/// <summary>
+/// Hosts on a stand-in for Redis, which loses keys. The lease is so long that only a jump of the clock ends it, so each test shows
+/// how many waits there are, also on a busy machine.
+/// </summary>
+[Trait("Category", "Liveness")]
+public sealed class LostLeaseTests : IAsyncLifetime
+{
+    private const int Tenants = 6;
+
+    private static readonly TimeSpan Lease = TimeSpan.FromHours(10);
+
+    /// <summary>Most of a lease. Two of them are more than one.</summary>
+    private static readonly TimeSpan Most = Lease * 0.7;
+
+    private readonly ConcurrentDictionary<string, StandInRecord> _records = [];
+    private readonly FakeTimeProvider _clock = new(DateTimeOffset.Parse("2027-01-01T00:10:00Z"));
+    private readonly ConcurrentQueue<string> _started = [];
+    private readonly ConcurrentQueue<FencingToken> _raised = [];
+    private IHost _host = null!;
+
+    private JobSet Jobs => _host.Get<JobSet>();
+
+    private JobDispatcher Dispatcher => _host.Services.GetRequiredKeyedService<HostedJobSet>("shop").Dispatcher;
+
+    private int Waiting => Dispatcher.GetJobs().Count(job => job.Visit is { WaitsForLostLease: true });
+
+    private DateTimeOffset NextTick => DateTimeOffset.FromUnixTimeMilliseconds(Dispatcher.Find("bill:0")!.State!.Next!.Value);
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        Task stop = _host.StopAsync();
+        await PassUntilAsync("the host stops", () => stop.IsCompleted);
+        _host.Dispose();
+    }
+
+    [Fact]
+    public async Task Tenants_wait_together_without_slots_and_health_names_the_cause()
+    {
+        await StartAfterFirstTicksAsync();
+        foreach (int tenant in Enumerable.Range(0, Tenants)) _records[$"bill:{tenant}"].Text = null;
+
+        _clock.SetUtcNow(NextTick);
+        await WaitForAllTenantsAsync();
+        _clock.Advance(Lease * 1.1);
+
+        await PassUntilAsync("all tenants run", () => _started.Count == 2 * Tenants);
+    }
+
+    [Fact]
+    public async Task A_flush_that_was_seen_a_lease_ago_delays_no_tick()
+    {
+        await StartAfterFirstTicksAsync();
+        await FlushAsync();
+
+        _clock.SetUtcNow(NextTick);
+
+        await PassUntilAsync("all tenants run", () => _started.Count == 2 * Tenants);
+    }
+
+    [Fact]
+    public async Task A_second_flush_starts_the_wait_again_so_that_a_paused_holder_has_no_overlap()
+    {
+        await StartAfterFirstTicksAsync();
+        _clock.SetUtcNow(NextTick - (2 * Most));
+        await FlushAsync();
+        _clock.Advance(Most);
+
+        // The host sees neither this holder's lease nor its run.
+        await BeginElsewhereAsync();
+        await FlushAsync();
+        _raised.Clear();
+        _clock.SetUtcNow(NextTick);
+
+        await WaitForAllTenantsAsync();
+        _raised.ShouldBeEmpty();
+        _clock.Advance(Most);
+        await PassUntilAsync("all tenants run", () => _started.Count == 2 * Tenants);
+    }
+
+    [Fact]
+    public async Task A_second_eviction_starts_the_wait_again_so_that_a_paused_holder_has_no_overlap()
+    {
+        await StartAfterFirstTicksAsync();
+        _records["bill:0"].Text = null;
+        _clock.SetUtcNow(NextTick);
+        await PassUntilAsync("the first tenant waits", () => _started.Count == (2 * Tenants) - 1 && Waiting == 1);
+        _clock.Advance(Most);
+
+        await BeginElsewhereAsync();
+        _records["bill:0"].Text = null;
+        _raised.Clear();
+        _clock.Advance(Most);
+
+        await PassUntilAsync("the host has seen the run", () => Dispatcher.Find("bill:0")!.State!.Last!.Runner == "paused");
+        await PassUntilAsync("it waits or has taken over", () => Waiting == 1 || !_raised.IsEmpty);
+        _raised.ShouldBeEmpty();
+        _clock.Advance(Lease * 1.1);
+        await PassUntilAsync("the job is taken over", () => !_raised.IsEmpty);
+    }
+
+    [Fact]
+    public async Task A_run_whose_record_is_lost_is_fenced_before_the_next_tick()
+    {
+        await StartAfterFirstTicksAsync();
+        await BeginElsewhereAsync();
+        await new JobCatalog(_host.Services.Election("shop")).AnnounceAsync(["bill:0"], default);
+        await PassUntilAsync("the host has seen the run", () => Dispatcher.Find("bill:0")!.State!.Last!.Runner == "paused");
+        _raised.Clear();
+
+        await FlushAsync();
+        _clock.Advance(Lease * 1.1);
+
+        await PassUntilAsync("the fence is raised", () => _raised.Any(token => token.Scope == "bill:0"));
+        _started.Count.ShouldBe(Tenants);
+    }
+
+    [Fact]
+    public async Task A_reader_finds_a_run_abandoned_when_its_lease_has_not_changed_since_an_earlier_read()
+    {
+        await StartAfterFirstTicksAsync();
+        await _host.StopAsync();
+        await BeginElsewhereAsync();
+
+        (await Jobs.GetJob("bill", "0").GetSnapshotAsync(default)).Leader.ShouldBe(new KnownLeader("paused"));
+        _clock.Advance(Lease * 1.1);
+
+        (await Jobs.GetJob("bill", "0").GetSnapshotAsync(default)).Leader.ShouldBe(new KnownLeader(null));
+    }
+
+    [Fact]
+    public async Task Startup_steps_wait_together()
+    {
+        string[] steps = ["migrate", "roles", "index"];
+        ConcurrentDictionary<string, int> reads = [];
+        _host = Build(services =>
+        {
+            LeaderElectionBuilder shop = UseStore(services.AddLeaderElection("shop"));
+            foreach (string step in steps)
+                shop.RunAtStartup(step, (_, lost) => Task.Run(() => _started.Enqueue(step), lost), waitTimeout: 2 * Lease);
+        });
+        foreach (string name in _host.Services.GetServices<Startup.StartupStep>().Select(step => step.Election))
+            _records[name] = new() { BeforeRead = () => Task.FromResult(reads.AddOrUpdate(name, 1, (_, count) => count + 1)) };
+
+        Task start = _host.StartAsync();
+        await PassUntilAsync("all leases are watched", () => reads.Values.Count(count => count > 5) == steps.Length);
+        _started.ShouldBeEmpty();
+        _clock.Advance(Lease * 1.1);
+
+        await PassUntilAsync("the host starts", () => start.IsCompleted);
+        await start;
+        _started.ShouldBe(steps);
+    }
+
+    private async Task WaitForAllTenantsAsync()
+    {
+        await PassUntilAsync("all tenants wait", () => Waiting == Tenants);
+        string health = (await SetReplicas.ReportsAsync(_host, $"{Tenants} wait for up to one lease, because the backend")).Description!;
+        health.ShouldNotContain(nameof(JobSetOptions.MaxConcurrentRuns));
+        _started.Count.ShouldBe(Tenants);
+    }
+
+    /// <summary>A stand-in for a replica that starts a run of the first tenant, and is then paused.</summary>
+    private async Task BeginElsewhereAsync()
+    {
+        using LeaderElection paused = _host.Services.Election("shop").OpenJob("bill:0");
+        long token = TokenHistory.NumberOfDate(_clock);
+        ElectionRecord lease = ElectionRecord.Free("bill:0", token, Guid.NewGuid()).HeldBy("paused", Guid.NewGuid(), Lease);
+        _records["bill:0"].Text = Encoding.UTF8.GetString(lease.ToBytes());
+        long now = Timetable.Now(_clock);
+        RunState run = new(now, Attempt: 1, IsManual: true, "paused", now, Ended: null, RunStatus.Running, Error: null);
+        await new ScheduleDocument(paused).UpdateAsync(seen => seen.State! with { Token = token, Cursor = now, Runs = [run] }, default);
+    }
+
+    /// <summary>Returns when the host has noticed it.</summary>
+    private async Task FlushAsync()
+    {
+        long flushed = _clock.GetTimestamp();
+        foreach (StandInRecord record in _records.Values) record.Text = null;
+        await PassUntilAsync("the records exist again", () =>
+            Dispatcher.GetJobs().All(job => job.State!.Token == 0 && job.Known.LossWait?.Since >= flushed));
+    }
+
+    private async Task StartAfterFirstTicksAsync()
+    {
+        _host = Build(services =>
+        {
+            services.AddHealthChecks().AddJobs("shop");
+            UseStore(services.AddJobs("shop", set => (set.MaxConcurrentRuns, set.SourceInterval) = (1, Lease)))
+                .WithFence(_ => new NotingFence(_raised))
+                .AddForEach(
+                    "bill",
+                    (_, _) => Task.FromResult(Enumerable.Range(0, Tenants).Select(tenant => new NamedSchedule($"{tenant}", "@weekly"))),
+                    (_, tick, _, lost) => Task.Run(() => _started.Enqueue(tick.Job), lost));
+        });
+        await _host.StartAsync();
+        await SetReplicas.HealthAsync(_host, health => health.Data["jobs"] is > 0 && health.Data["unread"] is 0);
+        _clock.SetUtcNow(NextTick);
+        await PassUntilAsync(
+            "each tenant has run",
+            () => Dispatcher.GetJobs().All(job => job is { Visit: null, State.Last.Status: RunStatus.Succeeded }));
+    }
+
+    private LeaderElectionBuilder UseStore(LeaderElectionBuilder election) => election
+        .Configure(options => options.LeaseDuration = Lease)
+        .UseRecords(
+            (_, name) => _records.GetOrAdd(name, _ => new()),
+            records => (records.WaitIfMissing, records.AttemptTimeout) = (true, TimeSpan.FromMinutes(5)));
+
+    private IHost Build(Action<IServiceCollection> add)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        add(builder.Services.AddSingleton(ElectionRuntime.Of(_clock)));
+        return builder.Build();
+    }
+
+    private Task PassUntilAsync(string expectation, Func<bool> condition) => Eventually.IsTrueAsync(expectation, () =>
+    {
+        _clock.Advance(TimeSpan.FromMilliseconds(500));
+        return condition();
+    });
+
+    private sealed class NotingFence(ConcurrentQueue<FencingToken> raised) : IMultiElectionFence
+    {
+        public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken)
+        {
+            raised.Enqueue(token);
+            return Task.CompletedTask;
+        }
+
+        public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken) => Task.FromResult(new FenceStatus("shop", null));
+
+        public Task<List<FencingToken>> ListTokensAsync(CancellationToken cancellationToken) => Task.FromResult<List<FencingToken>>([]);
+    }
+}
