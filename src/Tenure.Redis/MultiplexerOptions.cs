@@ -22,6 +22,15 @@ internal static class MultiplexerOptions
         }
     }
 
+    /// <summary>The options of a second multiplexer for a short task, which fails if it cannot connect.</summary>
+    public static ConfigurationOptions ForSecond(IConnectionMultiplexer redis)
+    {
+        ConfigurationOptions options = CopyOf(redis) ?? ConfigurationOptions.Parse(redis.Configuration);
+        options.AbortOnConnectFail = true;
+        options.AsyncTimeout = 30_000;
+        return options;
+    }
+
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_RawConfig")]
     private static extern ConfigurationOptions RawConfig(ConnectionMultiplexer redis);
 }

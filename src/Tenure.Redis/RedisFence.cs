@@ -145,7 +145,8 @@ public sealed class RedisFence : IFence
     {
         RedisResult response = await RunAsync(script, [], values, cancellationToken).ConfigureAwait(false);
         FenceStatus status = StatusOf(response);
-        new ServerSettings((string)response[4]!).ThrowIfSeveralPrimaries();
+        (await ServerSettings.ReadAsync(_database.Multiplexer, (string)response[4]!, cancellationToken).ConfigureAwait(false))
+            .ThrowIfSeveralPrimaries();
         return status;
     }
 

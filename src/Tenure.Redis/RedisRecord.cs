@@ -26,7 +26,7 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
         return 1
         """;
 
-    // The documented permissions have INFO but not TIME. INFO has had the time since Redis 6.2.
+    // Users from earlier manuals may call INFO but not TIME. INFO has had the time since Redis 6.2.
     private const string ReadSeconds = """
         local info = redis.pcall('INFO', 'server')
         local microseconds = type(info) == 'string' and info:match('server_time_usec:(%d+)')
@@ -64,9 +64,12 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
     public Task WaitForChangeAsync(string? version, CancellationToken cancellationToken) =>
         _changes.WaitAsync(version, ReadAsync, cancellationToken);
 
-    public async Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
-        new ServerSettings((string)(await RunAsync(ServerSettings.Script, [], cancellationToken).ConfigureAwait(false))!)
-            .Check(waitsIfMissing);
+    public async Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken)
+    {
+        string info = (string)(await RunAsync(ServerSettings.Script, [], cancellationToken).ConfigureAwait(false))!;
+        IConnectionMultiplexer redis = await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        return (await ServerSettings.ReadAsync(redis, info, cancellationToken).ConfigureAwait(false)).Check(waitsIfMissing);
+    }
 
     public async Task<ServerStatus?> ReadServerAsync(CancellationToken cancellationToken)
     {

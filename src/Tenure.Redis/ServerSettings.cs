@@ -1,3 +1,5 @@
+using StackExchange.Redis;
+
 namespace Tenure.Redis;
 
 /// <summary>Finds the server's settings that can lose a record, or allow two leaders.</summary>
@@ -24,6 +26,10 @@ internal sealed class ServerSettings(string info)
 
     private readonly string[] _lines = info.Split('\n', StringSplitOptions.TrimEntries);
 
+    /// <summary>Returns the settings in a script's output of INFO, or asks without a script if it has none.</summary>
+    public static async Task<ServerSettings> ReadAsync(IConnectionMultiplexer redis, string output, CancellationToken cancellationToken) =>
+        new(output.Length > 0 ? output : await DirectInfo.ReadAsync(redis).OrCancelAsync(cancellationToken).ConfigureAwait(false));
+
     /// <summary>Returns a warning for each risk to an election.</summary>
     /// <param name="waitsIfMissing">Whether the election survives the loss of its key.</param>
     /// <exception cref="NotSupportedException">The server would allow two leaders without any failure.</exception>
@@ -49,7 +55,7 @@ internal sealed class ServerSettings(string info)
         if (Field("maxmemory_policy") is not { } policy)
         {
             return "Redis denies INFO or does not report its eviction policy. "
-                + "Make sure that maxmemory-policy is not allkeys-*, and that appendonly is yes.";
+                + "Make sure that maxmemory-policy is not allkeys-*, that appendonly is yes, and that it is not Active-Active.";
         }
 
         if (!policy.StartsWith("allkeys-", StringComparison.Ordinal) || Field("maxmemory") == "0") return null;

@@ -63,7 +63,7 @@ public sealed class DataLossTests : RedisTestBase
         await (await CampaignAsync(veteran)).DisposeAsync();
         string stale = await redis.Primary.CliAsync("HGET", Key, "content");
         await UntilAsync("the replica has it", async () =>
-            await redis.Replica.CliAsync("HGET", Key, "content") == stale);
+            await redis.Other.CliAsync("HGET", Key, "content") == stale);
         await UntilAsync("Sentinel knows the replica", async () =>
             (await redis.Sentinel.CliAsync("SENTINEL", "REPLICAS", "main")).Contains("master-link-status\nok"));
         replication.HoldAll();
@@ -72,9 +72,9 @@ public sealed class DataLossTests : RedisTestBase
         await redis.Primary.KillAsync();
         await UntilAsync("the replica is the primary", async () =>
             (await redis.Sentinel.CliAsync("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "main")).EndsWith(
-                $"\n{redis.Replica.Port}", StringComparison.Ordinal));
+                $"\n{redis.Other.Port}", StringComparison.Ordinal));
 
-        (await redis.Replica.CliAsync("HGET", Key, "content")).ShouldBe(stale);
+        (await redis.Other.CliAsync("HGET", Key, "content")).ShouldBe(stale);
         Leadership next = await CampaignAsync(Candidate(new() { ConnectionString = redis.ConnectionString }));
         next.Token.ShouldBeGreaterThan(missed.Token);
         await LostAsync(missed);

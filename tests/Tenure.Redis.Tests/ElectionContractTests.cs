@@ -15,11 +15,12 @@ public abstract class DeploymentContract(SharedDeployment shared)
 
     protected abstract Task<Deployment> DeployAsync();
 
-    protected override async Task<IRemoteCoordinator> SharedAsync() =>
-        new RedisCoordinator(await shared.GetAsync(DeployAsync), PollInterval);
+    protected virtual IRemoteCoordinator CoordinatorOf(Deployment deployment, TimeSpan pollInterval) =>
+        new RedisCoordinator(deployment, pollInterval);
 
-    protected override async Task<IRemoteCoordinator> StartAsync() =>
-        new RedisCoordinator(await DeployAsync(), TimeSpan.FromSeconds(1));
+    protected override async Task<IRemoteCoordinator> SharedAsync() => CoordinatorOf(await shared.GetAsync(DeployAsync), PollInterval);
+
+    protected override async Task<IRemoteCoordinator> StartAsync() => CoordinatorOf(await DeployAsync(), TimeSpan.FromSeconds(1));
 
     /// <summary>The tests pass only if the notifications work.</summary>
     private static TimeSpan PollInterval => TimeSpan.FromMinutes(10);
@@ -37,8 +38,32 @@ public sealed class ValkeyContractTests(SharedDeployment shared) : DeploymentCon
 }
 
 /// <summary>The primary stays the same here; <see cref="DataLossTests"/> has the failover.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "All")]
 public sealed class SentinelContractTests(SharedDeployment shared) : DeploymentContract(shared)
 {
-    protected override Task<Deployment> DeployAsync() => Deployment.BehindSentinelAsync(downAfter: 600_000);
+    protected override Task<Deployment> DeployAsync() => Deployment.BehindSentinelAsync();
+}
+
+[Trait("Category", "All")]
+public sealed class ClusterContractTests(SharedDeployment shared) : DeploymentContract(shared)
+{
+    protected override Task<Deployment> DeployAsync() => Deployment.ClusterAsync();
+
+    protected override IRemoteCoordinator CoordinatorOf(Deployment deployment, TimeSpan pollInterval) =>
+        new RedisCoordinator(deployment, pollInterval) { KeyPrefix = Deployment.TaggedPrefix };
+}
+
+/// <summary>The move never ends, so the cluster redirects each request.</summary>
+[Trait("Category", "All")]
+public sealed class MovingSlotContractTests(SharedDeployment shared) : DeploymentContract(shared)
+{
+    protected override async Task<Deployment> DeployAsync()
+    {
+        Deployment cluster = await Deployment.ClusterAsync();
+        await cluster.BeginMoveAsync();
+        return cluster;
+    }
+
+    protected override IRemoteCoordinator CoordinatorOf(Deployment deployment, TimeSpan pollInterval) =>
+        new RedisCoordinator(deployment, pollInterval) { KeyPrefix = Deployment.TaggedPrefix, Port = deployment.Other.Port };
 }

@@ -9,7 +9,10 @@ namespace Tenure.Redis.Tests;
 /// </summary>
 internal sealed class RedisCoordinator(Deployment deployment, TimeSpan pollInterval) : IRemoteCoordinator
 {
-    public int Port => deployment.Primary.Port;
+    public string KeyPrefix { get; init; } = "tenure:";
+
+    /// <summary>The port of the server with the keys.</summary>
+    public int Port { get; init; } = deployment.Primary.Port;
 
     public LeaderElection CreateCandidate(string election, LeaderElectionOptions options, TimeProvider time) =>
         CreateCandidate(election, options, time, Port);
@@ -20,8 +23,8 @@ internal sealed class RedisCoordinator(Deployment deployment, TimeSpan pollInter
     /// <summary>An operator deletes the key. That sends no notification, unless the operator does.</summary>
     public async Task DeposeAsync(string election)
     {
-        await deployment.Primary.CliAsync("DEL", $"tenure:{election}");
-        await deployment.Primary.CliAsync("PUBLISH", $"tenure:{election}", "");
+        await deployment.Primary.CliAsync("-c", "DEL", KeyPrefix + election);
+        await deployment.Primary.CliAsync("PUBLISH", KeyPrefix + election, "");
     }
 
     public Task<int?> CountCandidatesAsync(string election) => Task.FromResult<int?>(null);
@@ -49,12 +52,12 @@ internal sealed class RedisCoordinator(Deployment deployment, TimeSpan pollInter
         ConfigurationOptions client = RedisConnectionString.Parse(deployment.ConnectionString);
         client.Tunnel = new Detour(Port, port);
         RedisConnection connection = new(client);
-        RedisElectionOptions redis = new() { WaitIfMissing = false, PollInterval = pollInterval };
+        RedisElectionOptions redis = new() { WaitIfMissing = false, PollInterval = pollInterval, KeyPrefix = KeyPrefix };
         return RecordElection.Create(
             election, name => redis.Open(connection, name, ownsConnection: name == election), redis, options, time);
     }
 
-    /// <summary>Sentinel reports the primary's real address, so the client has to be led to the relay.</summary>
+    /// <summary>Sentinel and a cluster report the primary's real address, so the client has to be led to the relay.</summary>
     private sealed class Detour(int from, int to) : Tunnel
     {
         public override ValueTask<EndPoint?> GetSocketConnectEndpointAsync(

@@ -7,3 +7,17 @@ public sealed class RedisPartitionTests(SharedDeployment shared) : PartitionCont
     protected override async Task<ICoordinator> CoordinatorAsync() =>
         new RedisCoordinator(await shared.GetAsync(() => Deployment.SingleAsync(RedisServer.Redis)), TimeSpan.FromSeconds(1));
 }
+
+[Trait("Category", "All")]
+public sealed class SentinelPartitionTests(SharedDeployment shared) : PartitionContract, IClassFixture<SharedDeployment>
+{
+    protected override async Task<ICoordinator> CoordinatorAsync() =>
+        new RedisCoordinator(await shared.GetAsync(() => Deployment.BehindSentinelAsync()), TimeSpan.FromSeconds(1));
+}
+
+[Trait("Category", "All")]
+public sealed class ClusterPartitionTests(SharedDeployment shared) : PartitionContract, IClassFixture<SharedDeployment>
+{
+    protected override async Task<ICoordinator> CoordinatorAsync() =>
+        new RedisCoordinator(await shared.GetAsync(Deployment.ClusterAsync), TimeSpan.FromSeconds(1));
+}

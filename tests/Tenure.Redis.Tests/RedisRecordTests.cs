@@ -16,7 +16,7 @@ public sealed class RedisRecordTests(SharedDeployment shared) : RecordContract, 
 
     protected override async Task<IVersionedObject> OpenAsync(string name)
     {
-        RedisConnection connection = new((await shared.RedisAsync()).Address);
+        RedisConnection connection = new((await shared.GetAsync(() => Deployment.SingleAsync(RedisServer.Redis))).ConnectionString);
         _opened.Add(new RedisElectionOptions().Open(connection, name, ownsConnection: true));
         return _opened[^1];
     }

@@ -50,20 +50,50 @@ public sealed class ServerTests : RedisTestBase
         await UntilAsync("it is logged", () => Task.FromResult(StoreWarnings is [var one] && one.Contains("allkeys-lru")));
     }
 
-    /// <summary>The stand-in for these servers is a Redis whose INFO returns the key that has the section's name.</summary>
-    [SkippableTheory]
-    [InlineData("crdt", "crdt_config_version:1")]
-    [InlineData("replication", "role:active-replica")]
-    public async Task One_of_several_primaries_is_refused(string section, string field)
+    /// <summary>The stand-in for KeyDB is a Redis whose INFO returns the key that has the section's name.</summary>
+    [SkippableFact]
+    public async Task An_active_replica_is_refused()
     {
         await using RedisServer server = await RedisServer.StartAsync("rename-command INFO \"\"\nrename-command GET INFO");
-        await server.CliAsync("SET", section, $"# Section\r\n{field}\r\n");
+        await server.CliAsync("SET", "replication", "# Replication\r\nrole:active-replica\r\n");
         await using ConnectionMultiplexer redis = await server.ConnectAsync();
-        RedisFence fence = new(redis.GetDatabase(), "fence");
 
-        (await RefusedAsync(Candidate(new() { Connection = redis, WaitIfMissing = false }))).ShouldContain("active geo-replication");
-        await Should.ThrowAsync<NotSupportedException>(fence.ProvisionAsync(Election));
-        await Should.ThrowAsync<NotSupportedException>(fence.GetStatusAsync());
+        await ShouldRefuseSeveralPrimariesAsync(redis);
+    }
+
+    [SkippableFact]
+    public async Task Active_Active_is_refused_although_scripts_may_not_call_INFO()
+    {
+        await using StandInEnterprise server = await StandInEnterprise.StartAsync("crdt", "crdt_config_version:1");
+        await using ConnectionMultiplexer redis = await ConnectionMultiplexer.ConnectAsync($"{server.Address},connectTimeout=30000");
+
+        await ShouldRefuseSeveralPrimariesAsync(redis);
+
+        int connections = server.Connections;
+        await ShouldRefuseSeveralPrimariesAsync(redis);
+        server.Connections.ShouldBe(connections, "a group has a fence for each partition, and each of them checks");
+    }
+
+    [SkippableFact]
+    public async Task Eviction_is_noticed_although_scripts_may_not_call_INFO()
+    {
+        await using StandInEnterprise server = await StandInEnterprise.StartAsync("memory", "maxmemory_policy:allkeys-lru");
+
+        (await RefusedAsync(Candidate(At(server.Address)))).ShouldContain("maxmemory-policy allkeys-lru");
+    }
+
+    /// <summary>Its client is the newest, which sends INFO only with <c>allowAdmin</c>.</summary>
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task The_command_refuses_Active_Active()
+    {
+        await using StandInEnterprise server = await StandInEnterprise.StartAsync("crdt", "crdt_config_version:1");
+
+        CommandOutput run = await TenureCommand.RunAsync(
+            "run", Election, "--connection", $"redis://{server.Address}", "--wait-if-missing", "false", "--", "echo", "led");
+
+        run.Text.ShouldBeEmpty();
+        run.ErrorText.ShouldContain("active geo-replication");
     }
 
     [SkippableTheory]
@@ -105,11 +135,8 @@ public sealed class ServerTests : RedisTestBase
     [SkippableFact]
     public async Task The_permissions_in_the_manual_are_enough_for_notifications()
     {
-        string user = new ManualPage("docs/backends/redis.md").Blocks("text", "Permissions").Single()
-            .Replace("ACL SETUSER", "user").Replace("PASSWORD", "secret");
-        await using RedisServer server =
-            await RedisServer.StartAsync($"{RedisServer.Durable}\nuser default off\n{user}");
-        RedisElectionOptions redis = At($"{server.Address},user=tenure,password=secret");
+        await using Deployment server = await Deployment.SingleAsync(RedisServer.Redis);
+        RedisElectionOptions redis = At(server.ConnectionString);
         redis.PollInterval = Endless;
 
         await ShouldHandOverAsync(redis);
@@ -214,17 +241,8 @@ public sealed class ServerTests : RedisTestBase
     [SkippableFact]
     public async Task In_a_cluster_each_election_and_fence_is_on_the_node_of_its_slot()
     {
-        using PortLease firstBus = PortLease.Take(), secondBus = PortLease.Take();
-        await using RedisServer first =
-            await RedisServer.StartAsync($"cluster-enabled yes\ncluster-port {firstBus.Number}");
-        await using RedisServer second =
-            await RedisServer.StartAsync($"cluster-enabled yes\ncluster-port {secondBus.Number}");
-        await first.CliAsync("CLUSTER", "ADDSLOTSRANGE", "0", "8191");
-        await second.CliAsync("CLUSTER", "ADDSLOTSRANGE", "8192", "16383");
-        await first.CliAsync("CLUSTER", "MEET", "127.0.0.1", $"{second.Port}", $"{secondBus.Number}");
-        await UntilAsync("the cluster is complete", async () =>
-            (await Task.WhenAll(first.CliAsync("CLUSTER", "INFO"), second.CliAsync("CLUSTER", "INFO")))
-            .All(info => info.Contains("cluster_state:ok")));
+        await using Deployment deployment = await Deployment.ClusterAsync();
+        (RedisServer first, RedisServer second) = (deployment.Primary, deployment.Other);
         await using ConnectionMultiplexer cluster = await first.ConnectAsync();
 
         foreach (string name in (string[])["{a}", "{b}"])
@@ -237,6 +255,14 @@ public sealed class ServerTests : RedisTestBase
         }
 
         (await first.CliAsync("DBSIZE"), await second.CliAsync("DBSIZE")).ShouldBe(("3", "3"));
+    }
+
+    private async Task ShouldRefuseSeveralPrimariesAsync(ConnectionMultiplexer redis)
+    {
+        RedisFence fence = new(redis.GetDatabase(), "fence");
+        (await RefusedAsync(Candidate(new() { Connection = redis, WaitIfMissing = false }))).ShouldContain("active geo-replication");
+        await Should.ThrowAsync<NotSupportedException>(fence.ProvisionAsync(Election));
+        await Should.ThrowAsync<NotSupportedException>(fence.GetStatusAsync());
     }
 
     /// <summary>The observer's first result proves that it waits when the leader resigns.</summary>
