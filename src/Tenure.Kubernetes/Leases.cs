@@ -33,7 +33,10 @@ internal sealed class Leases(ApiClient client, string leaseNamespace, string nam
     public Task<LeaseObject?> GetAsync(CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, Path, body: null, IsMissing, cancellationToken);
 
-    /// <summary>Returns the names of all Leases of the namespace.</summary>
+    /// <summary>
+    /// Returns the names of all Leases of the namespace. It reads the table that kubectl shows, whose first column is the
+    /// name. A list of only metadata would still have the annotations, and so the content of all records.
+    /// </summary>
     public async Task<List<string>> ListNamesAsync(CancellationToken cancellationToken)
     {
         string what = $"LIST leases in the namespace \"{leaseNamespace}\", which needs the permission list";
@@ -41,15 +44,14 @@ internal sealed class Leases(ApiClient client, string leaseNamespace, string nam
         string next = "";
         do
         {
-            string path = $"{_all}?limit=200&continue={Uri.EscapeDataString(next)}";
-            JsonObject page = await client.RequestAsync(HttpMethod.Get, path, null, what, kind, cancellationToken);
-            names.AddRange((page["items"] as JsonArray ?? []).Select(lease => Metadata(lease, "name")));
-            next = Metadata(page, "continue");
+            string path = $"{_all}?includeObject=None&limit=200&continue={Uri.EscapeDataString(next)}";
+            JsonObject page = await client.RequestAsync(HttpMethod.Get, path, null, what, RequestKind.List, cancellationToken);
+            if ($"{page["kind"]}" != "Table") throw client.ApiErrors.Unusable($"{what}: the response is not a Table");
+            names.AddRange((page["rows"] as JsonArray ?? []).Select(row => $"{row?["cells"]?[0]}"));
+            next = $"{page["metadata"]?["continue"]}";
         }
         while (next != "");
         return names;
-
-        static string Metadata(JsonNode? json, string field) => $"{((json as JsonObject)?["metadata"] as JsonObject)?[field]}";
     }
 
     /// <summary>Creates the Lease. Returns null if it already exists.</summary>

@@ -117,6 +117,49 @@ public sealed class ErrorTests : ElectionTestBase
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
+    public async Task A_pause_that_another_request_was_asked_for_holds_back_no_renewal()
+    {
+        using LeaderElection candidate = OftenRenewing();
+        await using Leadership leadership = await CampaignAsync(candidate);
+        Throttle(request => request.Name != Election);
+
+        Task read = candidate.OpenRecord("a").ReadAsync(default);
+
+        (await Should.ThrowAsync<LeaderElectionException>(read)).Message.ShouldContain("the server asks for a pause");
+        for (int renewal = 0; renewal < 2; renewal++) await RenewedAsync(leadership).WaitAsync(Deadline / 3);
+    }
+
+    [Fact]
+    public async Task A_pause_that_a_watch_was_asked_for_holds_back_only_watches()
+    {
+        LineLog log = new();
+        using LeaderElection candidate = OftenRenewing(log);
+        Throttle(request => request.IsWatch);
+        await using Leadership leadership = await CampaignAsync(candidate);
+
+        await log.WaitForAsync("WatchFailed", "the server asks for a pause");
+
+        await leadership.ResignAsync();
+        (await candidate.GetLeaderAsync()).ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_list_may_take_longer_than_a_request_for_one_Lease()
+    {
+        TimeSpan timeout = TimeSpan.FromSeconds(1);
+        _server.Intercept = async context =>
+        {
+            // A repeated attempt has five more seconds to connect.
+            if (new StandInRequest(context).Verb == "list") await Task.Delay(7 * timeout);
+            return false;
+        };
+
+        (await ScheduledJob.ListAsync(Candidate(new KubernetesCoordinator(_server, options => options.AttemptTimeout = timeout), "a")))
+            .ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task A_response_that_never_comes_is_a_failure_that_can_heal()
     {
         await _server.PauseAsync();
@@ -200,6 +243,21 @@ public sealed class ErrorTests : ElectionTestBase
 
         await (await campaign).DisposeAsync();
     }
+
+    private LeaderElection OftenRenewing(LineLog? log = null) => KubernetesElection.Create(
+        Election,
+        new() { KubeConfig = _server.KubeConfig, AttemptTimeout = Deadline / 6 },
+        new() { LeaseDuration = Deadline * 2, RenewInterval = TimeSpan.FromSeconds(0.2) },
+        loggerFactory: log);
+
+    private void Throttle(Predicate<StandInRequest> isThrottled) => _server.Intercept = async context =>
+    {
+        StandInRequest request = new(context);
+        if (!isThrottled(request)) return false;
+        context.Response.Headers.RetryAfter = "60";
+        await request.RefuseAsync(429, "TooManyRequests", "too many");
+        return true;
+    };
 
     private async Task<string> RefusedAsync()
     {

@@ -10,14 +10,12 @@ namespace Tenure.Kubernetes.Tests;
 [Collection(nameof(KubernetesRecordTests.SharedRealServer))]
 public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared) : ElectionTestBase
 {
-    private const string Worker = "system:serviceaccount:reports:report";
-
     [SkippableFact]
     public async Task The_cluster_is_what_an_api_server_accepts()
     {
         ApiServer server = await shared.Server;
 
-        CommandOutput applied = await ApplyAsync(server, "cluster.yaml");
+        CommandOutput applied = await Kubectl.ApplyAsync(server, "cluster.yaml");
 
         applied.Lines.ShouldBe(
             [
@@ -33,7 +31,7 @@ public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared)
     public async Task The_worker_may_do_what_its_election_needs_and_nothing_else()
     {
         ApiServer server = await shared.Server;
-        string account = await ApplyWorkerAsync(server);
+        string account = await Kubectl.ApplyWorkerAsync(server);
 
         LeaderElection candidate = Candidate(
             new KubernetesCoordinator(server, kubernetes => (kubernetes.KubeConfig, kubernetes.Namespace) = (account, "reports")),
@@ -42,7 +40,7 @@ public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared)
         await using Leadership leadership = await CampaignAsync(candidate);
 
         leadership.Token.Holder.ShouldBe("pod");
-        (await MayAsync(server, "update", "leases/other")).ShouldBeFalse();
+        (await Kubectl.MayAsync(server, "update", "leases/other")).ShouldBeFalse();
     }
 
     /// <summary>The API server validates the policy, but only a network plugin would enforce it.</summary>
@@ -51,8 +49,9 @@ public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared)
     public async Task The_role_of_the_worker_permits_a_fast_takeover()
     {
         ApiServer server = await shared.Server;
-        string account = await ApplyWorkerAsync(server);
-        (await ApplyAsync(server, "worker-beacons.yaml")).Lines.ShouldBe(["networkpolicy.networking.k8s.io/report-beacons created"]);
+        string account = await Kubectl.ApplyWorkerAsync(server);
+        (await Kubectl.ApplyAsync(server, "worker-beacons.yaml")).Lines
+            .ShouldBe(["networkpolicy.networking.k8s.io/report-beacons created"]);
         using TakeoverCandidates pods = new("report", "--backend", "kubernetes", "--kubeconfig", account, "--namespace", "reports");
         try
         {
@@ -69,28 +68,7 @@ public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared)
         }
         finally
         {
-            await KubectlAsync(server, "delete", "lease", "report", "--namespace", "reports");
+            await Kubectl.RunAsync(server, "delete", "lease", "report", "--namespace", "reports");
         }
     }
-
-    /// <summary>Returns the kubeconfig of the worker's service account.</summary>
-    private static async Task<string> ApplyWorkerAsync(ApiServer server)
-    {
-        (await ApplyAsync(server, "worker.yaml")).ErrorText.ShouldBeEmpty();
-        await Eventually.IsTrueAsync("the role counts", _ => MayAsync(server, "update", "leases/report"));
-        return server.WriteKubeConfig($"token: {ApiServer.Admin}, as: '{Worker}'");
-    }
-
-    private static Task<CommandOutput> ApplyAsync(ApiServer server, string manifest) =>
-        KubectlAsync(server, "apply", "-f", Path.Combine(SourceTree.Root, "deploy", "kubernetes", manifest));
-
-    private static async Task<bool> MayAsync(ApiServer server, string verb, string resource) =>
-        (await KubectlAsync(server, "auth", "can-i", verb, resource, "--namespace", "reports", "--as", Worker)).ExitCode == 0;
-
-    /// <summary>
-    /// Runs kubectl with its own home directory, because it keeps there what it has learned about a server.
-    /// </summary>
-    private static Task<CommandOutput> KubectlAsync(ApiServer server, params string[] arguments) => Command.RunAsync(
-        RealApiServer.Program("kubectl"), ["--kubeconfig", server.KubeConfig, .. arguments], "",
-        new Dictionary<string, string> { ["HOME"] = server.Folder.FullName });
 }

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Tenure.Contract;
 using Tenure.Kubernetes.Tests.Servers;
 
@@ -45,6 +47,28 @@ public sealed class PermissionTests : ElectionTestBase
 
         await first.DisposeAsync();
         await (await next.WaitAsync(Deadline)).DisposeAsync();
+    }
+
+    [SkippableFact]
+    public async Task The_Leases_in_the_manual_are_all_that_a_startup_step_asks_for()
+    {
+        await using StandInApiServer server = new();
+        await server.ServeAsync();
+        string row = File.ReadLines(Path.Combine(SourceTree.Root, "docs", "backends", "kubernetes.md"))
+            .Single(line => line.StartsWith("| a [startup step]", StringComparison.Ordinal));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddLeaderElection("report")
+            .UseKubernetes(kubernetes => kubernetes.KubeConfig = server.KubeConfig)
+            .RunAtStartup("schema", (_, _) => Task.CompletedTask, version: "1");
+        using IHost host = builder.Build();
+
+        await host.RunStartupStepsAsync();
+
+        lock (server.Asked)
+        {
+            server.Asked.Select(request => request.Split(' ')[1]).Except(["", "report"])
+                .ShouldBe(row.Split('`').Where(word => word.StartsWith("report.", StringComparison.Ordinal)), ignoreOrder: true);
+        }
     }
 
     private LeaderElection NewCandidate(ApiServer server, string id, TimeSpan? lease = null)

@@ -12,6 +12,7 @@ namespace Tenure.Kubernetes.Api;
 internal sealed class ApiClient : IDisposable
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(1);
 
     private readonly SharedResource<Connections.Key, Connections>.Handle _connections;
     private readonly TimeSpan _stallTime;
@@ -42,19 +43,19 @@ internal sealed class ApiClient : IDisposable
 
     public ConnectAllowance Allowance { get; }
 
-    /// <summary>Sends a request for one object, with the timeout of one attempt.</summary>
+    /// <summary>Sends a request for one object or one page of a list.</summary>
     /// <param name="what">A description of the request, for messages.</param>
     public async Task<JsonObject> RequestAsync(
         HttpMethod method, string path, JsonObject? body, string what, RequestKind kind, CancellationToken cancellationToken)
     {
-        TimeSpan timeout = Allowance.Timeout;
+        TimeSpan timeout = kind == RequestKind.List ? ListTimeout : Allowance.Timeout;
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
         using TimeoutScope attempt = _runtime.StartTimeout(timeout, either.Token);
         try
         {
             using HttpResponseMessage response = await SendAsync(method, path, body, kind, attempt);
             byte[] content = await response.Content.ReadAsByteArrayAsync(attempt.Token);
-            if (!response.IsSuccessStatusCode) throw Refusal(response, content, what, _permitted.ContainsKey(what));
+            if (!response.IsSuccessStatusCode) throw Refusal(response, content, what, kind, _permitted.ContainsKey(what));
             _permitted.TryAdd(what, default);
             return ReadObject(content);
         }
@@ -75,7 +76,11 @@ internal sealed class ApiClient : IDisposable
         {
             response = await SendAsync(HttpMethod.Get, path, null, RequestKind.Watch, attempt);
             if (!response.IsSuccessStatusCode)
-                throw Refusal(response, await response.Content.ReadAsByteArrayAsync(attempt.Token), what, wasPermitted: false);
+            {
+                byte[] content = await response.Content.ReadAsByteArrayAsync(attempt.Token);
+                throw Refusal(response, content, what, RequestKind.Watch, wasPermitted: false);
+            }
+
             return new LineStream(response, await response.Content.ReadAsStreamAsync(attempt.Token), ApiErrors, _closing.Token);
         }
         catch (Exception exception)
@@ -108,12 +113,12 @@ internal sealed class ApiClient : IDisposable
         HttpMethod method, string path, JsonObject? body, RequestKind kind, TimeoutScope attempt)
     {
         attempt.Token.ThrowIfCancellationRequested();
-        await WaitForRetryAfterAsync(attempt.Token);
+        await WaitForRetryAfterAsync(kind, attempt.Token);
         using HttpRequestMessage request = new(method, path);
         if (body is not null) request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
         long sent = _time.GetTimestamp();
         HttpResponseMessage response = await _connections.Value.SendAsync(request, kind, _stallTime, attempt);
-        Allowance.Succeeded(_time.GetElapsedTime(sent));
+        if (kind != RequestKind.List) Allowance.Succeeded(_time.GetElapsedTime(sent));
         return response;
     }
 
@@ -129,22 +134,20 @@ internal sealed class ApiClient : IDisposable
         }
     }
 
-    private KubernetesException Refusal(HttpResponseMessage response, byte[] content, string what, bool wasPermitted)
+    private KubernetesException Refusal(HttpResponseMessage response, byte[] content, string what, RequestKind kind, bool wasPermitted)
     {
         ApiStatus? status = ApiStatus.Parse(content);
         TimeSpan retryAfter = response.Headers.RetryAfter?.Delta ?? TimeSpan.FromSeconds(status?.Details?.RetryAfterSeconds ?? 0);
         bool isOverloaded = response.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable;
-        if (isOverloaded && retryAfter > TimeSpan.Zero) _retryAfter.Set(retryAfter.AtMost(LongestWait));
+        if (isOverloaded && retryAfter > TimeSpan.Zero) _retryAfter.Set(kind, retryAfter.AtMost(LongestWait));
 
         return ApiErrors.Of(what, response.StatusCode, status, wasPermitted);
     }
 
-    /// <summary>
-    /// Waits if the server is overloaded and has specified when the next request may come. No request is sent earlier.
-    /// </summary>
-    private async Task WaitForRetryAfterAsync(CancellationToken cancellationToken)
+    /// <summary>Waits if the server is overloaded and has specified when the next request may come.</summary>
+    private async Task WaitForRetryAfterAsync(RequestKind kind, CancellationToken cancellationToken)
     {
-        TimeSpan left = _retryAfter.Remaining;
+        TimeSpan left = _retryAfter.Remaining(kind);
         if (left <= TimeSpan.Zero) return;
         if (left > _attemptTimeout) throw ApiErrors.Throttled(left);
         await _runtime.DelayAsync(left, cancellationToken);

@@ -48,7 +48,7 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
     {
         using Activity untraced = Untraced.Start();
         Credentials credentials = await access.ReadCredentialsAsync(timeout.Token);
-        Prepare(request, credentials);
+        Prepare(request, kind, credentials);
         Client client = BeginRequest(credentials.Certificate);
         try
         {
@@ -82,12 +82,12 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
         access.Dispose();
     }
 
-    private void Prepare(HttpRequestMessage request, Credentials credentials)
+    private void Prepare(HttpRequestMessage request, RequestKind kind, Credentials credentials)
     {
         request.Version = HttpVersion.Version20;
         request.VersionPolicy = HttpVersionPolicy.RequestVersionOrLower;
         request.Headers.Host = access.TlsServerName;
-        request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
+        request.Headers.Accept.ParseAdd(kind == RequestKind.List ? "application/json;as=Table;g=meta.k8s.io;v=v1" : "application/json");
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("tenure", null));
         if (credentials.Token is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         foreach ((string header, string value) in access.Impersonation) request.Headers.TryAddWithoutValidation(header, value);

@@ -11,4 +11,7 @@ internal enum RequestKind
 
     /// <summary>The caller gets the response as soon as its headers have arrived.</summary>
     Watch,
+
+    /// <summary>It asks for a table of objects, and may take long, because the server reads each of them.</summary>
+    List,
 }

@@ -71,14 +71,14 @@ internal sealed class StandInLeases
         await answer();
     }
 
-    /// <summary>A server may return fewer items than the limit. This one returns one on each page.</summary>
+    /// <summary>The table of names. A server may return fewer rows than the limit, and this one returns one on each page.</summary>
     private JsonObject List(StandInRequest request)
     {
         string? next = _leases.Keys.Where(key => key.StartsWith($"{request.Namespace}/", StringComparison.Ordinal))
             .Where(key => string.CompareOrdinal(key, request.Context.Request.Query["continue"]) > 0)
             .Min(StringComparer.Ordinal);
-        JsonArray items = next is null ? [] : [_leases[next].DeepClone()];
-        return new JsonObject { ["kind"] = "LeaseList", ["metadata"] = new JsonObject { ["continue"] = next }, ["items"] = items };
+        JsonArray rows = next is null ? [] : [new JsonObject { ["cells"] = new JsonArray(next.Split('/')[1]) }];
+        return new JsonObject { ["kind"] = "Table", ["metadata"] = new JsonObject { ["continue"] = next }, ["rows"] = rows };
     }
 
     private Func<Task> Create(StandInRequest request, JsonObject lease)
