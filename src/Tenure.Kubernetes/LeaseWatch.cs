@@ -93,7 +93,7 @@ internal sealed class LeaseWatch(ElectionContext context, Leases leases, LeaseOb
 
     private void LogFailure(Exception failed)
     {
-        if (failed is KubernetesException { Code: HttpStatusCode.Forbidden })
+        if (failed is KubernetesException { Code: HttpStatusCode.Forbidden, IsTransient: false })
         {
             if (!_isRefused) context.Logger.WatchRefused(context.Name, failed.Message);
             _isRefused = true;

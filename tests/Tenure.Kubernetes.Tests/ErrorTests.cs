@@ -244,6 +244,27 @@ public sealed class ErrorTests : ElectionTestBase
         await (await campaign).DisposeAsync();
     }
 
+    [Fact]
+    public async Task A_first_request_that_a_restarted_server_forbids_can_heal_until_the_server_permits_one()
+    {
+        await _server.GrantAsync(["get"], Election);
+        string config = _server.WriteKubeConfig($"token: {ApiServer.Candidate}");
+        LeaderElection candidate = Candidate(new KubernetesCoordinator(_server, options => options.KubeConfig = config), "a");
+        Task<LeaderElectionException> ReadAsync() =>
+            Should.ThrowAsync<LeaderElectionException>(candidate.OpenRecord("a").ReadAsync(default));
+        await candidate.GetLeaderAsync();
+        await _server.KillAsync();
+        await ReadAsync();
+        await _server.ServeAsync();
+
+        LeaderElectionException early = await ReadAsync();
+        await candidate.GetLeaderAsync();
+        LeaderElectionException late = await ReadAsync();
+
+        early.Message.ShouldContain("403");
+        (early.IsTransient, late.IsTransient).ShouldBe((true, false));
+    }
+
     private LeaderElection OftenRenewing(LineLog? log = null) => KubernetesElection.Create(
         Election,
         new() { KubeConfig = _server.KubeConfig, AttemptTimeout = Deadline / 6 },

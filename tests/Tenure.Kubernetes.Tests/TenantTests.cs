@@ -48,8 +48,10 @@ public sealed class TenantTests(ITestOutputHelper output) : IAsyncLifetime
         DateTimeOffset ready = DateTimeOffset.UtcNow;
         await AllRunAsync(since: killed);
 
-        TimeSpan resumed = _runs.Where(run => run.Began > killed).GroupBy(run => run.Tick.Job).Max(job => job.First().Began) - ready;
-        output.WriteLine($"The server was ready after {ready - killed}, and all tenants had run again {resumed} later.");
+        TimeSpan[] resumed = [.. _runs.Skip(before).DistinctBy(run => run.Tick.Job).Select(run => run.Began - ready)];
+        TimeSpan owed = _runs.Where(run => run.Tick.Time < ready).Max(run => run.Began) - ready;
+        output.WriteLine($"The server was ready after {ready - killed}. From then, all ticks of the outage had begun after {owed}.");
+        output.WriteLine($"The tenants ran again after {resumed.Min()} to {resumed.Max()}.");
         output.WriteLine($"{_runs.Count(run => run.Tick.Attempt > 1)} of {_runs.Count} runs were retries.");
         await ReportRequestsAsync("after the restart", _runs.Count - before);
         Tick[] ticks = [.. _runs.Select(run => run.Tick)];

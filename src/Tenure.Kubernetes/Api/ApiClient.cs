@@ -55,7 +55,7 @@ internal sealed class ApiClient : IDisposable
         {
             using HttpResponseMessage response = await SendAsync(method, path, body, kind, attempt);
             byte[] content = await response.Content.ReadAsByteArrayAsync(attempt.Token);
-            if (!response.IsSuccessStatusCode) throw Refusal(response, content, what, kind, _permitted.ContainsKey(what));
+            if (!response.IsSuccessStatusCode) throw Refusal(response, content, what, kind);
             _permitted.TryAdd(what, default);
             return ReadObject(content);
         }
@@ -76,11 +76,7 @@ internal sealed class ApiClient : IDisposable
         {
             response = await SendAsync(HttpMethod.Get, path, null, RequestKind.Watch, attempt);
             if (!response.IsSuccessStatusCode)
-            {
-                byte[] content = await response.Content.ReadAsByteArrayAsync(attempt.Token);
-                throw Refusal(response, content, what, RequestKind.Watch, wasPermitted: false);
-            }
-
+                throw Refusal(response, await response.Content.ReadAsByteArrayAsync(attempt.Token), what, RequestKind.Watch);
             return new LineStream(response, await response.Content.ReadAsStreamAsync(attempt.Token), ApiErrors, _closing.Token);
         }
         catch (Exception exception)
@@ -134,14 +130,14 @@ internal sealed class ApiClient : IDisposable
         }
     }
 
-    private KubernetesException Refusal(HttpResponseMessage response, byte[] content, string what, RequestKind kind, bool wasPermitted)
+    private KubernetesException Refusal(HttpResponseMessage response, byte[] content, string what, RequestKind kind)
     {
         ApiStatus? status = ApiStatus.Parse(content);
         TimeSpan retryAfter = response.Headers.RetryAfter?.Delta ?? TimeSpan.FromSeconds(status?.Details?.RetryAfterSeconds ?? 0);
         bool isOverloaded = response.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable;
         if (isOverloaded && retryAfter > TimeSpan.Zero) _retryAfter.Set(kind, retryAfter.AtMost(LongestWait));
 
-        return ApiErrors.Of(what, response.StatusCode, status, wasPermitted);
+        return ApiErrors.Of(what, response.StatusCode, status, mayBeStarting: _permitted.ContainsKey(what) || _connections.Value.MayBeStarting);
     }
 
     /// <summary>Waits if the server is overloaded and has specified when the next request may come.</summary>

@@ -45,8 +45,8 @@ internal sealed class ApiErrors(Access access)
 
     /// <summary>The failure for a response with an error code.</summary>
     /// <param name="request">The request, such as <c>GET leases "report" in the namespace "default"</c>.</param>
-    /// <param name="wasPermitted">Whether the server has permitted such a request before.</param>
-    public KubernetesException Of(string request, HttpStatusCode code, ApiStatus? status, bool wasPermitted = false)
+    /// <param name="mayBeStarting">Whether the server has permitted such a request before, or has just returned after an outage.</param>
+    public KubernetesException Of(string request, HttpStatusCode code, ApiStatus? status, bool mayBeStarting = false)
     {
         string serverText = status?.Message is { Length: > 0 } message
             ? message.ReplaceLineEndings(" ")
@@ -57,7 +57,7 @@ internal sealed class ApiErrors(Access access)
         bool concernsServer = code is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
         return new KubernetesException(
             $"{Place}: {request}: {serverText} ({(int)code} {status?.Reason ?? code.ToString()}){Rule(code, status)}",
-            CanHeal(code, wasPermitted),
+            CanHeal(code, mayBeStarting),
             code,
             status)
         {
@@ -97,10 +97,10 @@ internal sealed class ApiErrors(Access access)
     /// may be renewed. A server that has just started forbids everything until it has read its rules, so a client that
     /// had the permission before tries again.
     /// </summary>
-    private bool CanHeal(HttpStatusCode code, bool wasPermitted) => code switch
+    private bool CanHeal(HttpStatusCode code, bool mayBeStarting) => code switch
     {
         HttpStatusCode.Unauthorized => access.CredentialsCanChange,
-        HttpStatusCode.Forbidden => wasPermitted,
+        HttpStatusCode.Forbidden => mayBeStarting,
         HttpStatusCode.RequestTimeout or HttpStatusCode.Conflict or HttpStatusCode.Gone or HttpStatusCode.TooManyRequests => true,
         _ => (int)code >= 500,
     };

@@ -33,8 +33,12 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
     private readonly Lock _gate = new();
     private Client? _current;
     private bool _isDisposed;
+    private volatile bool _wasPermitted, _mayBeStarting;
 
     public Access Access => access;
+
+    /// <summary>Whether the server has permitted a request, has been unreachable since, and has permitted none after that.</summary>
+    public bool MayBeStarting => _mayBeStarting;
 
     /// <param name="options">Valid options.</param>
     public static SharedResource<Key, Connections>.Handle Acquire(KubernetesOptions options, ElectionRuntime runtime) =>
@@ -62,7 +66,14 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
             });
             NoteResponse(client);
             if (response.StatusCode == HttpStatusCode.Unauthorized) access.Plugin?.Refused(credentials);
+            if (response.IsSuccessStatusCode || response.StatusCode == HttpStatusCode.NotFound)
+                (_wasPermitted, _mayBeStarting) = (true, false);
             return response;
+        }
+        catch (Exception exception) when (exception is HttpRequestException || timeout.IsExpired)
+        {
+            _mayBeStarting = _wasPermitted;
+            throw;
         }
         finally
         {
