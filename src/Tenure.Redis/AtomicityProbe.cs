@@ -30,8 +30,8 @@ internal static class AtomicityProbe
     /// <exception cref="TimeoutException">The scripts did not meet, so nothing is proven.</exception>
     public static async Task<bool> PassesAsync(IConnectionMultiplexer redis, RedisKey near)
     {
-        using ConnectionMultiplexer holder = await ConnectionMultiplexer.ConnectAsync(MultiplexerOptions.ForSecond(redis)).ConfigureAwait(false);
-        using ConnectionMultiplexer rival = await ConnectionMultiplexer.ConnectAsync(MultiplexerOptions.ForSecond(redis)).ConfigureAwait(false);
+        using ConnectionMultiplexer holder = await ConnectAsync(redis).ConfigureAwait(false);
+        using ConnectionMultiplexer rival = await ConnectAsync(redis).ConfigureAwait(false);
         RedisKey key = NewKey(holder, near);
         TimeSpan hold = FirstHold;
         for (int round = 0, waits = 0; round < MaxRounds; round++)
@@ -57,6 +57,9 @@ internal static class AtomicityProbe
 
         throw new TimeoutException("The server was too busy to show whether its scripts are atomic.");
     }
+
+    private static Task<ConnectionMultiplexer> ConnectAsync(IConnectionMultiplexer redis) =>
+        ConnectionMultiplexer.ConnectAsync(MultiplexerOptions.ForSecond(redis));
 
     /// <summary>Returns a key that nobody else waits for. In a cluster, it has the slot of the given one.</summary>
     private static RedisKey NewKey(ConnectionMultiplexer redis, RedisKey near)

@@ -147,16 +147,16 @@ public sealed class ErrorTests : ElectionTestBase
     [Fact]
     public async Task A_list_may_take_longer_than_a_request_for_one_Lease()
     {
-        TimeSpan timeout = TimeSpan.FromSeconds(1);
-        _server.Intercept = async context =>
-        {
-            // A repeated attempt has five more seconds to connect.
-            if (new StandInRequest(context).Verb == "list") await Task.Delay(7 * timeout);
-            return false;
-        };
+        LeaderElection candidate =
+            Candidate(new KubernetesCoordinator(_server, options => options.AttemptTimeout = TimeSpan.FromSeconds(1)), "a");
+        await _server.PauseAsync();
+        Task list = ScheduledJob.ListAsync(candidate);
 
-        (await ScheduledJob.ListAsync(Candidate(new KubernetesCoordinator(_server, options => options.AttemptTimeout = timeout), "a")))
-            .ShouldBeEmpty();
+        await Should.ThrowAsync<LeaderElectionException>(candidate.GetLeaderAsync().AsTask());
+        await _server.ResumeAsync();
+
+        await list;
+        lock (_server.Asked) _server.Asked.Count(request => request == "list ").ShouldBe(1);
     }
 
     [Fact]

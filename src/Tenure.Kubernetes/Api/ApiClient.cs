@@ -137,7 +137,8 @@ internal sealed class ApiClient : IDisposable
         bool isOverloaded = response.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable;
         if (isOverloaded && retryAfter > TimeSpan.Zero) _retryAfter.Set(kind, retryAfter.AtMost(LongestWait));
 
-        return ApiErrors.Of(what, response.StatusCode, status, mayBeStarting: _permitted.ContainsKey(what) || _connections.Value.MayBeStarting);
+        bool mayBeStarting = _permitted.ContainsKey(what) || _connections.Value.MayBeStarting;
+        return ApiErrors.Of(what, response.StatusCode, status, mayBeStarting);
     }
 
     /// <summary>Waits if the server is overloaded and has specified when the next request may come.</summary>
