@@ -58,13 +58,8 @@ internal static class AtomicityProbe
         throw new TimeoutException("The server was too busy to show whether its scripts are atomic.");
     }
 
-    private static Task<ConnectionMultiplexer> ConnectAsync(IConnectionMultiplexer redis)
-    {
-        ConfigurationOptions options = MultiplexerOptions.CopyOf(redis) ?? ConfigurationOptions.Parse(redis.Configuration);
-        options.AbortOnConnectFail = true;
-        options.AsyncTimeout = 30_000;
-        return ConnectionMultiplexer.ConnectAsync(options);
-    }
+    private static Task<ConnectionMultiplexer> ConnectAsync(IConnectionMultiplexer redis) =>
+        ConnectionMultiplexer.ConnectAsync(MultiplexerOptions.ForSecond(redis));
 
     /// <summary>Returns a key that nobody else waits for. In a cluster, it has the slot of the given one.</summary>
     private static RedisKey NewKey(ConnectionMultiplexer redis, RedisKey near)

@@ -117,6 +117,49 @@ public sealed class ErrorTests : ElectionTestBase
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
+    public async Task A_pause_that_another_request_was_asked_for_holds_back_no_renewal()
+    {
+        using LeaderElection candidate = OftenRenewing();
+        await using Leadership leadership = await CampaignAsync(candidate);
+        Throttle(request => request.Name != Election);
+
+        Task read = candidate.OpenRecord("a").ReadAsync(default);
+
+        (await Should.ThrowAsync<LeaderElectionException>(read)).Message.ShouldContain("the server asks for a pause");
+        for (int renewal = 0; renewal < 2; renewal++) await RenewedAsync(leadership).WaitAsync(Deadline / 3);
+    }
+
+    [Fact]
+    public async Task A_pause_that_a_watch_was_asked_for_holds_back_only_watches()
+    {
+        LineLog log = new();
+        using LeaderElection candidate = OftenRenewing(log);
+        Throttle(request => request.IsWatch);
+        await using Leadership leadership = await CampaignAsync(candidate);
+
+        await log.WaitForAsync("WatchFailed", "the server asks for a pause");
+
+        await leadership.ResignAsync();
+        (await candidate.GetLeaderAsync()).ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_list_may_take_longer_than_a_request_for_one_Lease()
+    {
+        LeaderElection candidate =
+            Candidate(new KubernetesCoordinator(_server, options => options.AttemptTimeout = TimeSpan.FromSeconds(1)), "a");
+        await _server.PauseAsync();
+        Task list = ScheduledJob.ListAsync(candidate);
+
+        await Should.ThrowAsync<LeaderElectionException>(candidate.GetLeaderAsync().AsTask());
+        await _server.ResumeAsync();
+
+        await list;
+        lock (_server.Asked) _server.Asked.Count(request => request == "list ").ShouldBe(1);
+    }
+
+    [Fact]
     public async Task A_response_that_never_comes_is_a_failure_that_can_heal()
     {
         await _server.PauseAsync();
@@ -200,6 +243,42 @@ public sealed class ErrorTests : ElectionTestBase
 
         await (await campaign).DisposeAsync();
     }
+
+    [Fact]
+    public async Task A_first_request_that_a_restarted_server_forbids_can_heal_until_the_server_permits_one()
+    {
+        await _server.GrantAsync(["get"], Election);
+        string config = _server.WriteKubeConfig($"token: {ApiServer.Candidate}");
+        LeaderElection candidate = Candidate(new KubernetesCoordinator(_server, options => options.KubeConfig = config), "a");
+        Task<LeaderElectionException> ReadAsync() =>
+            Should.ThrowAsync<LeaderElectionException>(candidate.OpenRecord("a").ReadAsync(default));
+        await candidate.GetLeaderAsync();
+        await _server.KillAsync();
+        await ReadAsync();
+        await _server.ServeAsync();
+
+        LeaderElectionException early = await ReadAsync();
+        await candidate.GetLeaderAsync();
+        LeaderElectionException late = await ReadAsync();
+
+        early.Message.ShouldContain("403");
+        (early.IsTransient, late.IsTransient).ShouldBe((true, false));
+    }
+
+    private LeaderElection OftenRenewing(LineLog? log = null) => KubernetesElection.Create(
+        Election,
+        new() { KubeConfig = _server.KubeConfig, AttemptTimeout = Deadline / 6 },
+        new() { LeaseDuration = Deadline * 2, RenewInterval = TimeSpan.FromSeconds(0.2) },
+        loggerFactory: log);
+
+    private void Throttle(Predicate<StandInRequest> isThrottled) => _server.Intercept = async context =>
+    {
+        StandInRequest request = new(context);
+        if (!isThrottled(request)) return false;
+        context.Response.Headers.RetryAfter = "60";
+        await request.RefuseAsync(429, "TooManyRequests", "too many");
+        return true;
+    };
 
     private async Task<string> RefusedAsync()
     {

@@ -33,8 +33,12 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
     private readonly Lock _gate = new();
     private Client? _current;
     private bool _isDisposed;
+    private volatile bool _wasPermitted, _mayBeStarting;
 
     public Access Access => access;
+
+    /// <summary>Whether the server has permitted a request, has been unreachable since, and has permitted none after that.</summary>
+    public bool MayBeStarting => _mayBeStarting;
 
     /// <param name="options">Valid options.</param>
     public static SharedResource<Key, Connections>.Handle Acquire(KubernetesOptions options, ElectionRuntime runtime) =>
@@ -48,7 +52,7 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
     {
         using Activity untraced = Untraced.Start();
         Credentials credentials = await access.ReadCredentialsAsync(timeout.Token);
-        Prepare(request, credentials);
+        Prepare(request, kind, credentials);
         Client client = BeginRequest(credentials.Certificate);
         try
         {
@@ -62,7 +66,14 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
             });
             NoteResponse(client);
             if (response.StatusCode == HttpStatusCode.Unauthorized) access.Plugin?.Refused(credentials);
+            if (response.IsSuccessStatusCode || response.StatusCode == HttpStatusCode.NotFound)
+                (_wasPermitted, _mayBeStarting) = (true, false);
             return response;
+        }
+        catch (Exception exception) when (exception is HttpRequestException || timeout.IsExpired)
+        {
+            _mayBeStarting = _wasPermitted;
+            throw;
         }
         finally
         {
@@ -82,12 +93,12 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
         access.Dispose();
     }
 
-    private void Prepare(HttpRequestMessage request, Credentials credentials)
+    private void Prepare(HttpRequestMessage request, RequestKind kind, Credentials credentials)
     {
         request.Version = HttpVersion.Version20;
         request.VersionPolicy = HttpVersionPolicy.RequestVersionOrLower;
         request.Headers.Host = access.TlsServerName;
-        request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
+        request.Headers.Accept.ParseAdd(kind == RequestKind.List ? "application/json;as=Table;g=meta.k8s.io;v=v1" : "application/json");
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("tenure", null));
         if (credentials.Token is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         foreach ((string header, string value) in access.Impersonation) request.Headers.TryAddWithoutValidation(header, value);
