@@ -1,0 +1,186 @@
+using System.Text.Json;
+using Tenure.Redis.Tests;
+
+namespace Tenure.Hosting.Tests.Resumption;
+
+/// <summary>Runs one row: starts two replicas, lets one fail, and judges what the database then has.</summary>
+/// <param name="row">The row.</param>
+/// <param name="name">A name that no other row has.</param>
+/// <param name="lease">The lease of all elections.</param>
+/// <param name="servers">The shared servers.</param>
+internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServers servers) : IAsyncDisposable
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    private readonly List<Replica> _replicas = [];
+    private DrillDatabase _database = null!;
+    private RedisServer? _redis;
+    private LaggingCluster? _cluster;
+
+    /// <summary>The promise, in seconds.</summary>
+    public double Bound => lease.TotalSeconds + 5;
+
+    /// <summary>The seconds from the failure until each scope had written again; infinite after three times the bound.</summary>
+    public double Time { get; private set; } = double.NaN;
+
+    /// <summary>The end of each replica's log, without the lines that each run of a job causes.</summary>
+    public string Logs => string.Join('\n', _replicas.SelectMany(replica => replica.Log
+        .Where(line => !row.HasTenants || !line.Contains(" info: ", StringComparison.Ordinal))
+        .TakeLast(30)
+        .Select(line => $"    {replica.Id}: {line[..Math.Min(line.Length, 400)]}")));
+
+    public async Task RunAsync()
+    {
+        await StartAsync();
+        await UntilSteadyAsync();
+        Replica victim = await ChooseVictimAsync();
+        Replica survivor = _replicas.Single(replica => replica != victim);
+        await survivor.RequestAsync(Clerk.Release);
+        if (row.Moment == Moment.FullSlots) await survivor.RequestAsync(Clerk.Fill);
+        if (_cluster is not null) await _cluster.LagAsync(_replicas.IndexOf(survivor));
+
+        var validUntil = JsonSerializer.Deserialize<Dictionary<string, double>>(await victim.RequestAsync(Clerk.Cue))!;
+        await FailAsync(victim);
+        double failed = await _database.NowAsync();
+
+        // A leader notices lost keys only at its next renewal, so its writes until then do not show that work has resumed.
+        double since = row.LosesKeys && row.Work != Work.Steps ? failed + (lease.TotalSeconds / 2) : failed;
+        Time = await UntilAllWriteAsync(row.Work == Work.Steps ? 0 : since, giveUp: failed + (3 * Bound)) - failed;
+        if (row.Failure is Failure.Pause or Failure.LostKeysInPause && double.IsFinite(Time)) await ContinueAsync(victim);
+
+        List<Entry> entries = await _database.ReadAsync();
+        ShouldBeInOrder(entries);
+        if (row.Failure is not (Failure.Reset or Failure.LostKeys or Failure.LagInStop))
+        {
+            entries.Where(entry => entry.Replica == survivor.Id && entry.Time > failed)
+                .Where(entry => entry.Time < validUntil.GetValueOrDefault(entry.Scope))
+                .ShouldBeEmpty("A successor has written while the holder's lease was valid.");
+        }
+
+        Time.ShouldBeLessThanOrEqualTo(Bound, $"Replica {victim.Id} failed at {DateTime.UnixEpoch.AddSeconds(failed):HH:mm:ss.f}.");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (IAsyncDisposable each in _replicas.Concat<IAsyncDisposable?>([_redis, _cluster, _database]).OfType<IAsyncDisposable>())
+            await each.DisposeAsync();
+        if (_database is not null) await servers.DropDatabaseAsync(row.WritesToPostgres, name);
+    }
+
+    private static void ShouldBeInOrder(List<Entry> entries)
+    {
+        entries.Where((entry, index) => entry.Number != index + 1).Take(1).ShouldBeEmpty("A number is repeated or missing.");
+        entries.Where(entry => entry.Once != "").GroupBy(entry => entry.Once).SelectMany(once => once.Skip(1))
+            .ShouldBeEmpty("A tick or a step has two effects.");
+        entries.GroupBy(entry => entry.Scope).SelectMany(scope => scope.Zip(scope.Skip(1)))
+            .Where(pair => pair.Second.Token < pair.First.Token
+                || (pair.Second.Token == pair.First.Token && pair.Second.Replica != pair.First.Replica))
+            .ShouldBeEmpty("A former leader has written after its successor.");
+    }
+
+    private static bool HasLogged(Replica replica, string text) => replica.Log.Any(line => line.Contains(text, StringComparison.Ordinal));
+
+    private static bool Holds(Replica replica) => replica.Log.Contains(Clerk.Hold);
+
+    private async Task StartAsync()
+    {
+        await servers.Starts.WaitAsync();
+        try
+        {
+            _database = await servers.CreateDatabaseAsync(row.WritesToPostgres, name);
+            await _database.CreateTablesAsync(row.Work == Work.Group ? new() { Groups = [name] } : new() { Fences = [name] });
+            if (row.Backend == Backend.Redis) _redis = await RedisServer.StartAsync();
+            if (row.Lags) _cluster = await LaggingCluster.StartAsync();
+            foreach (string id in (string[])["a", "b"])
+            {
+                int backend = _redis?.Port ?? _cluster?.ClientPortOf(_replicas.Count)
+                    ?? (row.Backend == Backend.Serve ? await servers.ServePortAsync() : _database.Port);
+                _replicas.Add(new Replica(new ReplicaSettings(row, name, id, lease, _database.Port, backend)));
+            }
+
+            await Eventually.IsTrueAsync("both replicas have logged", () => _replicas.All(replica => replica.Log.Any()));
+        }
+        finally
+        {
+            servers.Starts.Release();
+        }
+    }
+
+    /// <summary>Waits until all work runs, and the other replica stands by or has its share.</summary>
+    private async Task UntilSteadyAsync()
+    {
+        string waiting = row.Work == Work.Steps ? "[563]" : "[23]";
+        if (!row.HasTenants) await UntilAsync("a replica stands by", _ => _replicas.Any(replica => HasLogged(replica, waiting)));
+        if (row.Work == Work.Steps) return;
+        await UntilAsync("all work runs", entries =>
+        {
+            string[] owners = [.. entries.GroupBy(entry => entry.Scope, (_, scope) => scope.Last().Replica)];
+            return owners.Length == row.Scopes && row.Work switch
+            {
+                Work.Group => owners.Count(owner => owner == "a") == row.Scopes / 2,
+                _ => !row.HasTenants || entries.DistinctBy(entry => entry.Replica).Count() == 2,
+            };
+        });
+    }
+
+    private async Task<Replica> ChooseVictimAsync()
+    {
+        if (!row.Holds)
+        {
+            Entry last = (await _database.ReadAsync())[^1];
+            return _replicas.Single(replica => replica.Id == last.Replica);
+        }
+
+        foreach (Replica replica in _replicas) await replica.SendAsync(Clerk.Hold);
+        return await Eventually.HasAsync("a replica holds the counter", _ => Task.FromResult(_replicas.Find(Holds)));
+    }
+
+    private async Task FailAsync(Replica victim)
+    {
+        if (row.Failure is Failure.Pause or Failure.Vanish or Failure.LostKeysInPause) victim.Send(Signal.Stop);
+        if (row.Failure is Failure.Vanish or Failure.Reset) victim.ResetConnections();
+        if (row.Failure is Failure.Kill or Failure.Vanish or Failure.Lag) victim.Send(Signal.Kill);
+        if (row.Failure is Failure.LagInStop) victim.Send(Signal.Terminate);
+        if (row.LosesKeys) (await _redis!.CliAsync("flushdb")).Trim().ShouldBe("OK");
+        if (row.Failure is Failure.Reset or Failure.LostKeys) await victim.SendAsync(Clerk.Release);
+    }
+
+    /// <summary>Gives a paused replica the chance to write with its old tokens.</summary>
+    private async Task ContinueAsync(Replica victim)
+    {
+        victim.Send(Signal.Continue);
+        await victim.RequestAsync(Clerk.Release);
+        if (row.Work == Work.Steps)
+        {
+            await Eventually.IsTrueAsync("the step has ended", () => HasLogged(victim, "[564]") || HasLogged(victim, "StartupStep"));
+            return;
+        }
+
+        double continued = await _database.NowAsync();
+        await UntilAsync("the work goes on", entries => entries[^1].Time > continued + 1);
+    }
+
+    /// <summary>Returns when the last scope had its first entry after <paramref name="since"/>, or infinity.</summary>
+    private async Task<double> UntilAllWriteAsync(double since, double giveUp)
+    {
+        double[] firsts = [];
+        await Eventually.IsTrueAsync(
+            "all work has resumed",
+            async _ =>
+            {
+                bool isOver = await _database.NowAsync() > giveUp;
+                IEnumerable<Entry> later = (await _database.ReadAsync()).Where(entry => entry.Time > since);
+                firsts = [.. later.DistinctBy(entry => entry.Scope).Select(entry => entry.Time)];
+                return isOver || firsts.Length == row.Scopes;
+            },
+            PollInterval);
+        return firsts.Length == row.Scopes ? firsts.Max() : double.PositiveInfinity;
+    }
+
+    private Task UntilAsync(string what, Func<List<Entry>, bool> condition) => Eventually.IsTrueAsync(
+        what,
+        async _ => _replicas.Exists(replica => replica.HasExited)
+            ? throw new InvalidOperationException("A replica has exited.")
+            : condition(await _database.ReadAsync()),
+        PollInterval);
+}

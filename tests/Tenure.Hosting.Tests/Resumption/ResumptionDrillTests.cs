@@ -1,0 +1,90 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Xunit.Abstractions;
+
+namespace Tenure.Hosting.Tests.Resumption;
+
+/// <summary>
+/// One lease and five seconds after a failed replica's last renewal, its locks are gone and its work runs again.
+/// TENURE_DRILL_LEASE sets the lease in seconds, and TENURE_DRILL_ROWS is a regular expression for the rows' names.
+/// </summary>
+[Trait("Category", "Liveness")]
+public sealed class ResumptionDrillTests(ITestOutputHelper output)
+{
+    private static readonly DrillRow[] Usual =
+    [
+        new(Failure.LostKeysInPause, Moment.FullSlots, Work.AtomicSet, Backend.Redis),
+        new(Failure.Vanish, Moment.FullSlots, Work.Set, Backend.Postgres),
+        new(Failure.Reset, Moment.Holding, Work.Job, Backend.MariaDb),
+    ];
+
+    private static readonly DrillRow[] Further =
+    [
+        new(Failure.LostKeys, Moment.FullSlots, Work.Set, Backend.Redis),
+        new(Failure.LostKeys, Moment.Holding, Work.Steps, Backend.Redis),
+        new(Failure.LostKeysInPause, Moment.Idle, Work.Leader, Backend.Redis),
+        new(Failure.LagInStop, Moment.Idle, Work.Leader, Backend.Serve),
+        new(Failure.Lag, Moment.Holding, Work.Job, Backend.Serve),
+        new(Failure.Kill, Moment.Burst, Work.Set, Backend.Postgres),
+        new(Failure.Pause, Moment.Holding, Work.Steps, Backend.Postgres),
+        new(Failure.Pause, Moment.FullSlots, Work.AtomicSet, Backend.MariaDb),
+        new(Failure.Vanish, Moment.Holding, Work.Group, Backend.Serve),
+        new(Failure.Reset, Moment.Holding, Work.Group, Backend.Postgres),
+    ];
+
+    [SkippableFact]
+    public Task Work_resumes_within_a_lease_and_five_seconds() => RunAsync(Usual);
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public Task Work_resumes_after_each_failure_at_each_moment_of_each_kind_on_each_backend()
+    {
+        DrillRow[] rows = [.. Usual, .. Further];
+        rows.Except(DrillRow.All).ShouldBeEmpty();
+        Values(DrillRow.All).Except(Values(rows)).ShouldBeEmpty();
+        return RunAsync(Further);
+
+        static IEnumerable<Enum> Values(IEnumerable<DrillRow> rows) =>
+            rows.SelectMany(row => (Enum[])[row.Failure, row.Moment, row.Work, row.Backend]);
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public Task Work_resumes_in_every_row() => RunAsync(DrillRow.All);
+
+    private async Task RunAsync(IEnumerable<DrillRow> table)
+    {
+        TimeSpan lease = TimeSpan.FromSeconds(Environment.GetEnvironmentVariable("TENURE_DRILL_LEASE") is { } seconds
+            ? int.Parse(seconds, CultureInfo.InvariantCulture)
+            : TestRun.Choose(4, inLongRun: 10));
+        string pattern = Environment.GetEnvironmentVariable("TENURE_DRILL_ROWS") ?? "";
+        DrillRow[] rows = [.. table.Where(row => Regex.IsMatch(row.ToString(), pattern))];
+        Skip.If(rows.Length == 0, $"No row matches {pattern}.");
+
+        await using DrillServers servers = new();
+        ConcurrentQueue<(double Time, string Line, string? Error)> results = [];
+        ParallelOptions mostlyWaiting = new() { MaxDegreeOfParallelism = 6 };
+        await Parallel.ForAsync(0, rows.Length, mostlyWaiting, async (index, _) =>
+        {
+            await using Drill drill = new(rows[index], $"row{index}", lease, servers);
+            string? error = null;
+            try
+            {
+                await drill.RunAsync();
+            }
+            catch (Exception exception) when (exception is not SkipException)
+            {
+                error = $"{rows[index]}: {exception.Message}\n{drill.Logs}";
+            }
+
+            string line = $"{rows[index],-52} {drill.Time,8:0.0} s of {drill.Bound} s{(error is null ? "" : "  FAILED")}";
+            output.WriteLine($"{line}\n{error}".TrimEnd());
+            results.Enqueue((drill.Time, line, error));
+        });
+
+        output.WriteLine($"The worst of {rows.Length} rows: {results.MaxBy(result => result.Time).Line}");
+        string[] errors = [.. results.Select(result => result.Error).OfType<string>()];
+        Assert.True(errors.Length == 0, $"{errors.Length} of {rows.Length} rows have failed.\n\n{string.Join("\n\n", errors.Take(5))}");
+    }
+}
