@@ -26,6 +26,7 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
     /// <summary>The end of each replica's log, without the lines that each run of a job causes.</summary>
     public string Logs => string.Join('\n', _replicas.SelectMany(replica => replica.Log
         .Where(line => !row.HasTenants || !line.Contains(" info: ", StringComparison.Ordinal))
+        .Where(line => !line.StartsWith("   at ", StringComparison.Ordinal))
         .TakeLast(30)
         .Select(line => $"    {replica.Id}: {line[..Math.Min(line.Length, 400)]}")));
 
@@ -37,27 +38,36 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
         Replica survivor = _replicas.Single(replica => replica != victim);
         await survivor.RequestAsync(Clerk.Release);
         if (row.Moment == Moment.FullSlots) await survivor.RequestAsync(Clerk.Fill);
-        if (_cluster is not null) await _cluster.LagAsync(_replicas.IndexOf(survivor));
+        if (_cluster is not null)
+        {
+            // A request that meets the beginning of the lag times out, and its client leaves the member. So the lag begins
+            // after a renewal, which the replicas have at about the same time.
+            await victim.RequestAsync(Clerk.Cue);
+            await _cluster.LagAsync(_replicas.IndexOf(survivor));
+        }
 
         var validUntil = JsonSerializer.Deserialize<Dictionary<string, double>>(await victim.RequestAsync(Clerk.Cue))!;
         await FailAsync(victim);
         double failed = await _database.NowAsync();
 
-        // A leader notices lost keys only at its next renewal, so its writes until then do not show that work has resumed.
-        double since = row.LosesKeys && row.Work != Work.Steps ? failed + (lease.TotalSeconds / 2) : failed;
-        Time = await UntilAllWriteAsync(row.Work == Work.Steps ? 0 : since, giveUp: failed + (3 * Bound)) - failed;
+        double resumed = row.Failure == Failure.ResetWithoutRetry
+            ? await _database.LockCounterAsync(TimeSpan.FromSeconds(3 * Bound))
+            : await UntilAllWriteAsync(failed);
+        Time = resumed - failed;
         if (row.Failure is Failure.Pause or Failure.LostKeysInPause && double.IsFinite(Time)) await ContinueAsync(victim);
 
         List<Entry> entries = await _database.ReadAsync();
         ShouldBeInOrder(entries);
-        if (row.Failure is not (Failure.Reset or Failure.LostKeys or Failure.LagInStop))
+        // A replica that lives may release its leases early.
+        if (!row.Resets && row.Failure is not (Failure.LostKeys or Failure.LagInStop))
         {
             entries.Where(entry => entry.Replica == survivor.Id && entry.Time > failed)
                 .Where(entry => entry.Time < validUntil.GetValueOrDefault(entry.Scope))
                 .ShouldBeEmpty("A successor has written while the holder's lease was valid.");
         }
 
-        Time.ShouldBeLessThanOrEqualTo(Bound, $"Replica {victim.Id} failed at {DateTime.UnixEpoch.AddSeconds(failed):HH:mm:ss.f}.");
+        if (Time > Bound)
+            throw new TimeoutException($"Too late after {victim.Id} failed at {DateTime.UnixEpoch.AddSeconds(failed):HH:mm:ss.f}.");
     }
 
     public async ValueTask DisposeAsync()
@@ -138,11 +148,11 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
     private async Task FailAsync(Replica victim)
     {
         if (row.Failure is Failure.Pause or Failure.Vanish or Failure.LostKeysInPause) victim.Send(Signal.Stop);
-        if (row.Failure is Failure.Vanish or Failure.Reset) victim.ResetConnections();
+        if (row.Failure is Failure.Vanish || row.Resets) victim.ResetConnections();
         if (row.Failure is Failure.Kill or Failure.Vanish or Failure.Lag) victim.Send(Signal.Kill);
         if (row.Failure is Failure.LagInStop) victim.Send(Signal.Terminate);
         if (row.LosesKeys) (await _redis!.CliAsync("flushdb")).Trim().ShouldBe("OK");
-        if (row.Failure is Failure.Reset or Failure.LostKeys) await victim.SendAsync(Clerk.Release);
+        if (row.Failure is Failure.LostKeys || row.Resets) await victim.SendAsync(Clerk.Release);
     }
 
     /// <summary>Gives a paused replica the chance to write with its old tokens.</summary>
@@ -160,15 +170,17 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
         await UntilAsync("the work goes on", entries => entries[^1].Time > continued + 1);
     }
 
-    /// <summary>Returns when the last scope had its first entry after <paramref name="since"/>, or infinity.</summary>
-    private async Task<double> UntilAllWriteAsync(double since, double giveUp)
+    /// <summary>Returns when the last scope had its first entry after the failure, or infinity.</summary>
+    private async Task<double> UntilAllWriteAsync(double failed)
     {
+        // A step has only one entry. And a leader writes on until its next renewal shows that the keys are lost.
+        double since = row.Work == Work.Steps ? 0 : failed + (row.LosesKeys ? lease.TotalSeconds / 2 : 0);
         double[] firsts = [];
         await Eventually.IsTrueAsync(
             "all work has resumed",
             async _ =>
             {
-                bool isOver = await _database.NowAsync() > giveUp;
+                bool isOver = await _database.NowAsync() > failed + (3 * Bound);
                 IEnumerable<Entry> later = (await _database.ReadAsync()).Where(entry => entry.Time > since);
                 firsts = [.. later.DistinctBy(entry => entry.Scope).Select(entry => entry.Time)];
                 return isOver || firsts.Length == row.Scopes;

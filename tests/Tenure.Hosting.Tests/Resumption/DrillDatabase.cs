@@ -47,6 +47,24 @@ internal sealed class DrillDatabase(bool isPostgres, int port, string name) : IA
         return (double)(await command.ExecuteScalarAsync())!;
     }
 
+    /// <summary>Returns when it got the counter's lock, or infinity after the timeout.</summary>
+    public async Task<double> LockCounterAsync(TimeSpan timeout)
+    {
+        using CancellationTokenSource deadline = new(timeout);
+        await using DbCommand command = _source.CreateCommand("UPDATE counter SET number = number WHERE id = 1");
+        command.CommandTimeout = 0;
+        try
+        {
+            await command.ExecuteNonQueryAsync(deadline.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            return double.PositiveInfinity;
+        }
+
+        return await NowAsync();
+    }
+
     public async Task<List<Entry>> ReadAsync()
     {
         await using DbCommand command = _source.CreateCommand("SELECT * FROM entry ORDER BY number");

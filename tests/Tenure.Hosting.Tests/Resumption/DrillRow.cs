@@ -24,6 +24,9 @@ internal enum Failure
 
     /// <summary>The process resigns while the survivor's member is a minute behind.</summary>
     LagInStop,
+
+    /// <summary>A reset, after which the failed jobs do not run for an hour. So only the end of their locks is timed.</summary>
+    ResetWithoutRetry,
 }
 
 internal enum Moment
@@ -66,13 +69,15 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
 
     public bool LosesKeys => Failure is Failure.LostKeys or Failure.LostKeysInPause;
 
+    public bool Resets => Failure is Failure.Reset or Failure.ResetWithoutRetry;
+
     public bool Lags => Failure is Failure.Lag or Failure.LagInStop;
 
     /// <summary>How many leaderships the work has: one for each tenant or step.</summary>
     public int Scopes => Work switch
     {
         Work.Leader or Work.Job => 1,
-        Work.Steps => 3,
+        Work.Steps => 4,
         _ => Moment == Moment.Burst ? 40 : 12,
     };
 
@@ -94,7 +99,9 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
         // Slots and bursts need tenants, and a step is never idle.
         && (HasTenants || Moment is Moment.Idle or Moment.Holding) && (Work != Work.Steps || Moment == Moment.Holding)
         // A replica that stops finishes its transactions first, and then only these kinds have a lease to resign.
-        && (Failure != Failure.LagInStop || (Moment == Moment.Idle && Work is Work.Leader or Work.Job or Work.Group));
+        && (Failure != Failure.LagInStop || (Moment == Moment.Idle && Work is Work.Leader or Work.Job or Work.Group))
+        // Only a job can wait for long before it runs again.
+        && (Failure != Failure.ResetWithoutRetry || (Moment == Moment.Holding && Work is Work.Job or Work.Set or Work.AtomicSet));
 
     public override string ToString() =>
         $"{Failure}/{Moment}/{Work}/{Backend}{(Backend < Backend.Redis ? "" : WritesToPostgres ? "+Postgres" : "+MariaDb")}";

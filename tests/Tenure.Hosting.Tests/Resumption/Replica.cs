@@ -31,9 +31,14 @@ internal sealed class Replica : IAsyncDisposable
     /// <summary>Sends a request of <see cref="Clerk"/>, and returns the rest of its response.</summary>
     public async Task<string> RequestAsync(string request)
     {
+        int earlier = Responses().Count();
         await SendAsync(request);
-        string response = await _process.Output.WaitForAsync(line => line.StartsWith(request, StringComparison.Ordinal), request);
-        return response[request.Length..];
+        await _process.Output.WaitForAsync(line => line.StartsWith(request, StringComparison.Ordinal) && HasResponded(), request);
+        return Responses().Last()[request.Length..];
+
+        IEnumerable<string> Responses() => _process.Output.Lines.Where(line => line.StartsWith(request, StringComparison.Ordinal));
+
+        bool HasResponded() => Responses().Count() > earlier;
     }
 
     public void ResetConnections()

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Xunit.Abstractions;
@@ -12,6 +11,10 @@ namespace Tenure.Hosting.Tests.Resumption;
 [Trait("Category", "Liveness")]
 public sealed class ResumptionDrillTests(ITestOutputHelper output)
 {
+    private static readonly TimeSpan Lease = TimeSpan.FromSeconds(Environment.GetEnvironmentVariable("TENURE_DRILL_LEASE") is { } seconds
+        ? int.Parse(seconds, CultureInfo.InvariantCulture)
+        : TestRun.Choose(4, inLongRun: 10));
+
     private static readonly DrillRow[] Usual =
     [
         new(Failure.LostKeysInPause, Moment.FullSlots, Work.AtomicSet, Backend.Redis),
@@ -30,7 +33,9 @@ public sealed class ResumptionDrillTests(ITestOutputHelper output)
         new(Failure.Pause, Moment.Holding, Work.Steps, Backend.Postgres),
         new(Failure.Pause, Moment.FullSlots, Work.AtomicSet, Backend.MariaDb),
         new(Failure.Vanish, Moment.Holding, Work.Group, Backend.Serve),
+        new(Failure.Vanish, Moment.FullSlots, Work.Group, Backend.MariaDb),
         new(Failure.Reset, Moment.Holding, Work.Group, Backend.Postgres),
+        new(Failure.ResetWithoutRetry, Moment.Holding, Work.Set, Backend.Postgres),
     ];
 
     [SkippableFact]
@@ -53,38 +58,55 @@ public sealed class ResumptionDrillTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public Task Work_resumes_in_every_row() => RunAsync(DrillRow.All);
 
+    /// <summary>Whether, in the last minute, threads have waited for a core twice as long as they have run.</summary>
+    private static bool IsOverloaded() =>
+        double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0], CultureInfo.InvariantCulture) > 3 * Environment.ProcessorCount;
+
     private async Task RunAsync(IEnumerable<DrillRow> table)
     {
-        TimeSpan lease = TimeSpan.FromSeconds(Environment.GetEnvironmentVariable("TENURE_DRILL_LEASE") is { } seconds
-            ? int.Parse(seconds, CultureInfo.InvariantCulture)
-            : TestRun.Choose(4, inLongRun: 10));
         string pattern = Environment.GetEnvironmentVariable("TENURE_DRILL_ROWS") ?? "";
         DrillRow[] rows = [.. table.Where(row => Regex.IsMatch(row.ToString(), pattern))];
         Skip.If(rows.Length == 0, $"No row matches {pattern}.");
 
         await using DrillServers servers = new();
-        ConcurrentQueue<(double Time, string Line, string? Error)> results = [];
+        Result[] results = new Result[rows.Length];
         ParallelOptions mostlyWaiting = new() { MaxDegreeOfParallelism = 6 };
-        await Parallel.ForAsync(0, rows.Length, mostlyWaiting, async (index, _) =>
+        await Parallel.ForAsync(
+            0, rows.Length, mostlyWaiting, async (index, _) => results[index] = await RunAsync(rows[index], $"row{index}", servers));
+        for (int index = 0; index < rows.Length; index++)
         {
-            await using Drill drill = new(rows[index], $"row{index}", lease, servers);
-            string? error = null;
-            try
-            {
-                await drill.RunAsync();
-            }
-            catch (Exception exception) when (exception is not SkipException)
-            {
-                error = $"{rows[index]}: {exception.Message}\n{drill.Logs}";
-            }
+            if (results[index].LackedCpu) results[index] = await RunAsync(rows[index], $"again{index}", servers);
+        }
 
-            string line = $"{rows[index],-52} {drill.Time,8:0.0} s of {drill.Bound} s{(error is null ? "" : "  FAILED")}";
-            output.WriteLine($"{line}\n{error}".TrimEnd());
-            results.Enqueue((drill.Time, line, error));
-        });
-
-        output.WriteLine($"The worst of {rows.Length} rows: {results.MaxBy(result => result.Time).Line}");
+        output.WriteLine($"The worst of {rows.Length} rows: {results.MaxBy(result => result.Time)!.Line}");
         string[] errors = [.. results.Select(result => result.Error).OfType<string>()];
         Assert.True(errors.Length == 0, $"{errors.Length} of {rows.Length} rows have failed.\n\n{string.Join("\n\n", errors.Take(5))}");
     }
+
+    private async Task<Result> RunAsync(DrillRow row, string name, DrillServers servers)
+    {
+        await using Drill drill = new(row, name, Lease, servers);
+        string? error = null;
+        bool lackedCpu = false;
+        try
+        {
+            await drill.RunAsync();
+        }
+        catch (Exception exception) when (exception is not SkipException)
+        {
+            error = $"{row}: {exception.Message}\n{drill.Logs}";
+            lackedCpu = exception is TimeoutException && !double.IsInfinity(drill.Time) && IsOverloaded();
+        }
+
+        string verdict = error is null ? "" : lackedCpu ? "  FAILED on an overloaded machine" : "  FAILED";
+        string line = $"{row,-52} {drill.Time,8:0.0} s of {drill.Bound} s{verdict}";
+        output.WriteLine($"{line}\n{error ?? (Environment.GetEnvironmentVariable("DBG") is null ? "" : drill.Logs)}".TrimEnd());
+        return new Result(drill.Time, line, error, lackedCpu);
+    }
+
+    /// <param name="Time">As in <see cref="Drill.Time"/>.</param>
+    /// <param name="Line">Its line of the printed table.</param>
+    /// <param name="Error">Null if the row has passed.</param>
+    /// <param name="LackedCpu">Whether it was only late, on an overloaded machine. Such a row is repeated once, alone.</param>
+    private sealed record Result(double Time, string Line, string? Error, bool LackedCpu);
 }
