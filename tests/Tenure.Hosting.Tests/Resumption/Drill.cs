@@ -38,13 +38,7 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
         Replica survivor = _replicas.Single(replica => replica != victim);
         await survivor.RequestAsync(Clerk.Release);
         if (row.Moment == Moment.FullSlots) await survivor.RequestAsync(Clerk.Fill);
-        if (_cluster is not null)
-        {
-            // A request that meets the beginning of the lag times out, and its client leaves the member. So the lag begins
-            // after a renewal, which the replicas have at about the same time.
-            await victim.RequestAsync(Clerk.Cue);
-            await _cluster.LagAsync(_replicas.IndexOf(survivor));
-        }
+        if (_cluster is not null) await _cluster.LagAsync(_replicas.IndexOf(survivor));
 
         var validUntil = JsonSerializer.Deserialize<Dictionary<string, double>>(await victim.RequestAsync(Clerk.Cue))!;
         await FailAsync(victim);
@@ -119,7 +113,7 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
     /// <summary>Waits until all work runs, and the other replica stands by or has its share.</summary>
     private async Task UntilSteadyAsync()
     {
-        string waiting = row.Work == Work.Steps ? "[563]" : "[23]";
+        string waiting = row.Work switch { Work.Steps => "[563]", Work.PlainCampaign => PlainCampaign.StandsBy, _ => "[23]" };
         if (!row.HasTenants) await UntilAsync("a replica stands by", _ => _replicas.Any(replica => HasLogged(replica, waiting)));
         if (row.Work == Work.Steps) return;
         await UntilAsync("all work runs", entries =>

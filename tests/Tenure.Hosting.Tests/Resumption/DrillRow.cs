@@ -43,7 +43,7 @@ internal enum Moment
     Burst,
 }
 
-internal enum Work { Leader, Job, Set, AtomicSet, Group, Steps }
+internal enum Work { Leader, Job, Set, AtomicSet, Group, Steps, PlainCampaign }
 
 internal enum Backend { Postgres, MariaDb, Redis, Serve }
 
@@ -76,9 +76,9 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
     /// <summary>How many leaderships the work has: one for each tenant or step.</summary>
     public int Scopes => Work switch
     {
-        Work.Leader or Work.Job => 1,
+        _ when HasTenants => Moment == Moment.Burst ? 40 : 12,
         Work.Steps => 4,
-        _ => Moment == Moment.Burst ? 40 : 12,
+        _ => 1,
     };
 
     /// <summary>The limit of a replica's runs at a time, or of its connections in a group.</summary>
@@ -96,10 +96,12 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
     private bool HasMeaning =>
         // Only Redis loses keys, and only a cluster has members.
         (!LosesKeys || Backend == Backend.Redis) && (!Lags || Backend == Backend.Serve)
+        // A host's standby reads its leader, which leads it away from a member that lags. Only there is a plain campaign different.
+        && (Work != Work.PlainCampaign || Lags)
         // Slots and bursts need tenants, and a step is never idle.
         && (HasTenants || Moment is Moment.Idle or Moment.Holding) && (Work != Work.Steps || Moment == Moment.Holding)
-        // A replica that stops finishes its transactions first, and then only these kinds have a lease to resign.
-        && (Failure != Failure.LagInStop || (Moment == Moment.Idle && Work is Work.Leader or Work.Job or Work.Group))
+        // A replica that stops finishes its transactions first, and a set then has no lease to resign.
+        && (Failure != Failure.LagInStop || (Moment == Moment.Idle && Work is not (Work.Set or Work.AtomicSet)))
         // Only a job can wait for long before it runs again.
         && (Failure != Failure.ResetWithoutRetry || (Moment == Moment.Holding && Work is Work.Job or Work.Set or Work.AtomicSet));
 

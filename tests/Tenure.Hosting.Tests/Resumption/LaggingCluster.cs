@@ -36,8 +36,8 @@ internal sealed class LaggingCluster : IAsyncDisposable
         using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
         for (int put = 0; put < 64; put++)
         {
-            using HttpResponseMessage response =
-                await http.PostAsJsonAsync($"{_leader.ClientUrl}/v3/kv/put", new { key = "import"u8.ToArray(), value = new byte[64 << 10] });
+            using HttpResponseMessage response = await http.PostAsJsonAsync(
+                $"{_leader.ClientUrl}/v3/kv/put", new { key = "import"u8.ToArray(), value = new byte[64 << 10] });
             response.EnsureSuccessStatusCode();
         }
     }

@@ -31,14 +31,9 @@ internal sealed class Replica : IAsyncDisposable
     /// <summary>Sends a request of <see cref="Clerk"/>, and returns the rest of its response.</summary>
     public async Task<string> RequestAsync(string request)
     {
-        int earlier = Responses().Count();
         await SendAsync(request);
-        await _process.Output.WaitForAsync(line => line.StartsWith(request, StringComparison.Ordinal) && HasResponded(), request);
-        return Responses().Last()[request.Length..];
-
-        IEnumerable<string> Responses() => _process.Output.Lines.Where(line => line.StartsWith(request, StringComparison.Ordinal));
-
-        bool HasResponded() => Responses().Count() > earlier;
+        string response = await _process.Output.WaitForAsync(line => line.StartsWith(request, StringComparison.Ordinal), request);
+        return response[request.Length..];
     }
 
     public void ResetConnections()

@@ -27,7 +27,7 @@ public sealed class ResumptionDrillTests(ITestOutputHelper output)
         new(Failure.LostKeys, Moment.FullSlots, Work.Set, Backend.Redis),
         new(Failure.LostKeys, Moment.Holding, Work.Steps, Backend.Redis),
         new(Failure.LostKeysInPause, Moment.Idle, Work.Leader, Backend.Redis),
-        new(Failure.LagInStop, Moment.Idle, Work.Leader, Backend.Serve),
+        new(Failure.LagInStop, Moment.Idle, Work.PlainCampaign, Backend.Serve),
         new(Failure.Lag, Moment.Holding, Work.Job, Backend.Serve),
         new(Failure.Kill, Moment.Burst, Work.Set, Backend.Postgres),
         new(Failure.Pause, Moment.Holding, Work.Steps, Backend.Postgres),
@@ -100,7 +100,7 @@ public sealed class ResumptionDrillTests(ITestOutputHelper output)
 
         string verdict = error is null ? "" : lackedCpu ? "  FAILED on an overloaded machine" : "  FAILED";
         string line = $"{row,-52} {drill.Time,8:0.0} s of {drill.Bound} s{verdict}";
-        output.WriteLine($"{line}\n{error ?? (Environment.GetEnvironmentVariable("DBG") is null ? "" : drill.Logs)}".TrimEnd());
+        output.WriteLine($"{line}\n{error}".TrimEnd());
         return new Result(drill.Time, line, error, lackedCpu);
     }
 
