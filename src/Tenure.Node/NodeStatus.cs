@@ -27,5 +27,8 @@ internal sealed record NodeStatus(
     /// <summary>How long the oldest write of this member's clients has waited because of an overload; zero without one.</summary>
     public TimeSpan WriteDelay { get; init; }
 
+    /// <summary>Whether watches are so late here that another member would serve them better. None is ahead of the leader.</summary>
+    public bool IsLaggingFollower => Role != Role.Leader && Lag >= TimeSpan.FromSeconds(1);
+
     public bool ServesData => !IsUnavailable && !Condition.HasFlag(MemberCondition.DataDiffers);
 }

@@ -36,6 +36,9 @@ internal sealed class CallGate : IDisposable
     /// <summary>Open calls may still use the token of a former source, so no source is disposed of.</summary>
     private volatile CancellationTokenSource _closed = new();
 
+    /// <summary>The same for the calls that also end when this member lags.</summary>
+    private volatile CancellationTokenSource _closedOrLagging = new();
+
     public CallGate(ClusterNode node, TimeProvider time)
     {
         (_node, _time) = (node, time);
@@ -43,11 +46,13 @@ internal sealed class CallGate : IDisposable
     }
 
     /// <inheritdoc cref="CallRules.Refusal"/>
-    public CancellationToken TokenFor(GrpcMethod method)
+    public CancellationToken TokenFor(HttpCall call, GrpcMethod method)
     {
-        CancellationToken closed = _closed.Token;
+        bool refusesLag = method.IsLasting && call.RefusesLag;
+        CancellationToken closed = (refusesLag ? _closedOrLagging : _closed).Token;
         NodeStatus status = _node.Status;
         bool isRefused = (status.IsUnavailable && !IsIn(method, LocalPaths))
+            || (status.IsLaggingFollower && refusesLag)
             || (Differs(status) && (IsIn(method, DataPaths) || method.Path == EtcdMethods.Snapshot));
         if (isRefused) return new CancellationToken(canceled: true);
         return method.IsLasting && IsIn(method, DataPaths) ? closed : CancellationToken.None;
@@ -64,8 +69,9 @@ internal sealed class CallGate : IDisposable
 
         if (call.IsFromGo) return NoConnection;
         if (status.Condition.HasFlag(MemberCondition.Stopped)) return EtcdErrors.Stopped;
-        return ConditionText.Of(status.Condition).FirstOrDefault() is { } cause
-            ? EtcdErrors.MemberUnavailable with { Message = $"{EtcdErrors.MemberUnavailable.Message}, because it {cause.Predicate}" }
+        string? lag = status.IsLaggingFollower ? "lags behind the cluster" : null;
+        return (ConditionText.Of(status.Condition).FirstOrDefault()?.Predicate ?? lag) is { } cause
+            ? EtcdErrors.MemberUnavailable with { Message = $"{EtcdErrors.MemberUnavailable.Message}, because it {cause}" }
             : EtcdErrors.MemberUnavailable;
     }
 
@@ -82,6 +88,9 @@ internal sealed class CallGate : IDisposable
 
     private void EndLastingCalls()
     {
-        if (!_node.Status.ServesData) _ = Interlocked.Exchange(ref _closed, new CancellationTokenSource()).CancelAsync();
+        NodeStatus status = _node.Status;
+        if (!status.ServesData) _ = Interlocked.Exchange(ref _closed, new CancellationTokenSource()).CancelAsync();
+        if (!status.ServesData || status.IsLaggingFollower)
+            _ = Interlocked.Exchange(ref _closedOrLagging, new CancellationTokenSource()).CancelAsync();
     }
 }

@@ -14,6 +14,7 @@ public sealed class LoadSeedTests() : SeedSuite("simulator load", firstSeeds: 10
         .. Enum.GetValues<LoadKind>().Select(kind => $"load {kind}"),
         "kill", "pause", "partition-isolate", "broken-connection", "snapshot installed", "urgent heartbeat", "applying interrupted",
         "renewal at the last moment", "write failed with TooManyRequests", "incident MemberLags",
+        "standby waits for its renewal after a resignation", "standby waits for its renewal after a failure",
     ];
 
     private protected override SimulationResult Run(ulong seed) => LoadSimulation.Run(seed);

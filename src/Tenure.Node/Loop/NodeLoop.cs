@@ -109,8 +109,8 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
     }
 
     /// <summary>
-    /// The role, the term, the leader or the condition has changed, and <see cref="Status"/> already shows it. The event
-    /// is raised on the loop, so handlers must return at once.
+    /// The role, the term, the leader or the condition has changed, or whether the member lags. <see cref="Status"/> already
+    /// shows it. The event is raised on the loop, so handlers must return at once.
     /// </summary>
     public event Action? StatusChanged;
 
@@ -333,7 +333,8 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
         NodeStatus before = _status;
         _status = status;
         Observer.ConditionChanged(before.Condition, status.Condition);
-        if (isOtherRole || before.Condition != status.Condition || before.IsUnavailable != status.IsUnavailable) StatusChanged?.Invoke();
+        bool refusesOtherCalls = before.IsUnavailable != status.IsUnavailable || before.IsLaggingFollower != status.IsLaggingFollower;
+        if (isOtherRole || before.Condition != status.Condition || refusesOtherCalls) StatusChanged?.Invoke();
     }
 
     private void StopRemoved()

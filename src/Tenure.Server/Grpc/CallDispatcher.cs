@@ -33,7 +33,7 @@ internal sealed class CallDispatcher(
     {
         long began = method.Counts.Begin();
         if (call.ReadTimeout(out TimeSpan? timeout) is { } ended) return ValueTask.FromResult(method.Counts.End(ended, began));
-        if (rules.Refusal(method).IsCancellationRequested) return RefuseAsync(call, method, began);
+        if (rules.Refusal(call, method).IsCancellationRequested) return RefuseAsync(call, method, began);
         if (call.NeedsLeader && !rules.HasLeader()) return ValueTask.FromResult(method.Counts.End(EtcdErrors.NoLeader, began));
         return RunAsync(call, method, timeout, began);
     }
@@ -50,7 +50,7 @@ internal sealed class CallDispatcher(
     {
         CancellationToken serverStops = method.IsLasting ? stopping : CancellationToken.None;
         CancellationToken leaderAbsent = method.IsStream && call.NeedsLeader ? rules.LeaderAbsent() : CancellationToken.None;
-        CancellationToken refusal = method.IsLasting ? rules.Refusal(method) : CancellationToken.None;
+        CancellationToken refusal = method.IsLasting ? rules.Refusal(call, method) : CancellationToken.None;
         using CallLifetime lifetime = new(timeout, time, call.Aborted, serverStops, leaderAbsent, refusal);
         call.Cancellation = lifetime.Token;
         if (timeout < CallLifetime.LongestTimer) new CallDeadline(timeout.Value, time, lifetime.Token).Enter();

@@ -15,8 +15,8 @@ internal sealed record CallRules(
     /// <summary>Finds out who calls, before the method runs.</summary>
     public Action<HttpCall> Admit { get; init; } = _ => { };
 
-    /// <summary>Cancelled if this member must not serve the method, or no longer.</summary>
-    public Func<GrpcMethod, CancellationToken> Refusal { get; init; } = _ => CancellationToken.None;
+    /// <summary>Cancelled if this member must not serve the call, or no longer.</summary>
+    public Func<HttpCall, GrpcMethod, CancellationToken> Refusal { get; init; } = (_, _) => CancellationToken.None;
 
     /// <summary>Returns the status for a call that this member does not serve.</summary>
     public Func<HttpCall, GrpcStatus> Refuse { get; init; } = _ => EtcdErrors.MemberUnavailable;

@@ -20,6 +20,9 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
     /// <summary>Whether the call shall fail if this member knows no leader.</summary>
     public bool NeedsLeader => Metadata(EtcdMetadata.NeedsLeader) == EtcdMetadata.True;
 
+    /// <summary>Whether the call shall fail if this member lags.</summary>
+    public bool RefusesLag => Metadata(EtcdMetadata.RefusesLag) == EtcdMetadata.True;
+
     /// <summary>The token that says which user calls, or null.</summary>
     public string? Token => Metadata(EtcdMetadata.Token) ?? WithoutScheme(Metadata(EtcdMetadata.Authorization));
 

@@ -93,7 +93,10 @@ internal sealed class KvService(IClusterNode node, Proposals proposals, Response
             .As(result => new CompactionResponse { Header = headers.At(result.Revision) });
     }
 
-    /// <summary>Whether the request only counts one key. The library confirms each renewal with such a read.</summary>
+    /// <summary>
+    /// Whether the request only counts one key. The library confirms each renewal with such a read. It adds a limit to learn
+    /// whether this member lags, so such a count must not go to the leader.
+    /// </summary>
     private static bool IsKeyCheck(RangeRequest request) =>
         request is { CountOnly: true, Key.Length: > 0 and <= LeaseQuery.MaxKeyLength }
         && request.Equals(new RangeRequest { Key = request.Key, CountOnly = true });

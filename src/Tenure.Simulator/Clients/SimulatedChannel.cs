@@ -17,10 +17,14 @@ internal sealed class SimulatedChannel(ClientTransport transport, NodeMachine me
 
     public string Name => $"etcd at {Endpoint.Authority}";
 
+    /// <summary>Called before each request. An exception of it is the member's response.</summary>
+    public Action<IMessage>? Sending { get; init; }
+
     public async Task<TResponse> CallAsync<TResponse>(
         string method, IMessage request, MessageParser<TResponse> parser, TimeSpan timeout, CancellationToken cancellationToken)
         where TResponse : IMessage<TResponse>
     {
+        Sending?.Invoke(request);
         await using SimulatedCall<TResponse> call = new(this, parser);
         call.Send(new EtcdCall(method, request.ToByteArray()));
         return (await call.ReadAsync(cancellationToken))!;

@@ -18,7 +18,7 @@ internal sealed record LoadScenario(LoadKind Kind, NodeSettings Nodes, int Bytes
     public static LoadScenario Draw(ulong seed)
     {
         RandomStream random = RandomStream.Of(seed, "load");
-        LoadKind kind = random.Pick(Enum.GetValues<LoadKind>());
+        LoadKind kind = seed % 4 == 3 ? LoadKind.Standbys : random.Pick([.. Enum.GetValues<LoadKind>().Except([LoadKind.Standbys])]);
         bool hasCheckpoints = random.Chance(300);
         NodeSettings nodes = new()
         {
@@ -53,4 +53,7 @@ internal enum LoadKind
 
     /// <summary>A follower has missed as much, but the leader still has the log.</summary>
     LongLog,
+
+    /// <summary>A follower falls far behind, while the leaders of elections resign or fail.</summary>
+    Standbys,
 }

@@ -1,8 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
-using Tenure.Etcd;
-using Tenure.Protocols;
-using Tenure.Simulator.Clients;
-using Tenure.Simulator.Clocks;
 using Tenure.Simulator.Hosts;
 using Tenure.Simulator.World;
 
@@ -16,14 +11,8 @@ internal sealed class SteadyLeader(SimulatedWorld world, ClientTransport transpo
     public void Start()
     {
         string name = $"s{member.Id}";
-        RandomStream random = RandomStream.Of(world.Seed, $"candidate {name}");
-        ProcessTasks tasks = new(world.Scheduler, random);
-        SimulatedTime time = new(world.Scheduler, new ProcessClock(new MonotonicTime(0)), tasks);
-        CandidateRuntime runtime = new(time, tasks, new Random((int)random.Next()));
-        EtcdClient client = new([new SimulatedChannel(transport, member)], new EtcdOptions().AttemptTimeout, runtime, NullLogger.Instance);
-        LeaderElectionOptions options = new() { CandidateId = name, LeaseDuration = HeldLease.TimeToLive };
-        LeaderElection election = new EtcdCluster(client, runtime, NullLogger.Instance).CreateElection(name, options);
-        tasks.Start(() => LeadAsync(election));
+        LoadCandidate candidate = new(world, transport, name, name, HeldLease.TimeToLive, [member]);
+        candidate.Tasks.Start(() => LeadAsync(candidate.Election));
     }
 
     private async Task LeadAsync(LeaderElection election)

@@ -6,6 +6,9 @@ internal static class EtcdMetadata
     /// <summary>With the value <see cref="True"/>, the call fails with NoLeader if the member knows no leader.</summary>
     public const string NeedsLeader = "hasleader";
 
+    /// <summary>With the value <see cref="True"/>, a follower that lags refuses or ends the call. etcd ignores this header.</summary>
+    public const string RefusesLag = "tenure-refuses-lag";
+
     public const string True = "true";
 
     /// <summary>The token from a response of <see cref="EtcdMethods.Authenticate"/>. It identifies the user.</summary>

@@ -22,6 +22,9 @@ internal sealed class SlowLink : IDisposable
 
     public string TargetUrl => $"http://127.0.0.1:{_target.Number}";
 
+    /// <summary>Whether each connection carries only about 7 KB in a second.</summary>
+    public bool IsNarrow { get; set; }
+
     public void Dispose()
     {
         _disposed.Cancel();
@@ -45,7 +48,7 @@ internal sealed class SlowLink : IDisposable
         async Task CopyAsync(Stream from, Stream to)
         {
             byte[] buffer = new byte[64 << 10];
-            while (await from.ReadAsync(buffer, cancellationToken) is var length and > 0)
+            while (await from.ReadAsync(buffer.AsMemory(0, IsNarrow ? 512 : buffer.Length), cancellationToken) is var length and > 0)
             {
                 await Task.Delay(Delay, cancellationToken);
                 await to.WriteAsync(buffer.AsMemory(0, length), cancellationToken);

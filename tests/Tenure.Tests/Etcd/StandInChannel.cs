@@ -47,6 +47,14 @@ internal sealed class StandInChannel(string endpoint = "http://127.0.0.1:1") : I
     /// <summary>The client URLs of the members that it tells of.</summary>
     public IList<string> Members { get; init; } = [];
 
+    /// <summary>Whether it responds only to those reads that a member of `tenure serve` passes on to its leader.</summary>
+    public bool Lags { get; set; }
+
+    /// <summary>Whether it confirms watches.</summary>
+    public bool KeepsWatches { get; init; }
+
+    public bool WasReset { get; private set; }
+
     public bool IsDisposed { get; private set; }
 
     public Uri Endpoint { get; } = new(endpoint);
@@ -103,6 +111,7 @@ internal sealed class StandInChannel(string endpoint = "http://127.0.0.1:1") : I
         }
 
         if (Answer is { } answer) await answer.Task.WaitAsync(cancellationToken);
+        if (Lags && request is RangeRequest and not { CountOnly: true, Limit: 0 }) await Task.Delay(Timeout.Infinite, cancellationToken);
         long seconds = (long)Granted.TotalSeconds;
         IMessage response = method switch
         {
@@ -129,9 +138,9 @@ internal sealed class StandInChannel(string endpoint = "http://127.0.0.1:1") : I
         return parser.ParseFrom(response.ToByteArray());
     }
 
-    public IEtcdWatch Watch(WatchCreateRequest request) => new RefusedWatch();
+    public IEtcdWatch Watch(WatchCreateRequest request) => new FixedWatch(KeepsWatches ? new() { Created = true } : Refusal);
 
-    public void Reset() { }
+    public void Reset() => WasReset = true;
 
     public void Dispose() => IsDisposed = true;
 
@@ -142,10 +151,12 @@ internal sealed class StandInChannel(string endpoint = "http://127.0.0.1:1") : I
     }
 
     /// <summary>As etcd 3.5.0 says it: with the watch's own id.</summary>
-    private sealed class RefusedWatch : IEtcdWatch
+    private static WatchResponse Refusal =>
+        new() { WatchId = 1, Created = true, Canceled = true, CancelReason = "etcdserver: permission denied" };
+
+    private sealed class FixedWatch(WatchResponse response) : IEtcdWatch
     {
-        public Task<WatchResponse?> ReadAsync(CancellationToken cancellationToken) => Task.FromResult<WatchResponse?>(
-            new WatchResponse { WatchId = 1, Created = true, Canceled = true, CancelReason = "etcdserver: permission denied" });
+        public Task<WatchResponse?> ReadAsync(CancellationToken cancellationToken) => Task.FromResult<WatchResponse?>(response);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
@@ -24,6 +25,9 @@ internal sealed class EtcdClient : IDisposable
     private readonly ILogger _logger;
     private readonly EtcdMembers _members;
     private readonly MemberDiscovery? _discovery;
+
+    /// <summary>The member of each open watch.</summary>
+    private readonly ConcurrentDictionary<IEtcdWatch, IEtcdChannel> _watches = new();
 
     /// <param name="channels">One channel for each member.</param>
     /// <param name="attemptTimeout">How long the client waits for one member before it tries the next.</param>
@@ -56,7 +60,7 @@ internal sealed class EtcdClient : IDisposable
         return new EtcdClient(
             options.Endpoints.Select(Named), options.AttemptTimeout, runtime, logger, options.DiscoverMembers ? OpenDiscovered : null);
 
-        NetworkChannel Reach(Uri endpoint) => new(endpoint, options.AttemptTimeout, tls?.Current, credentials, tls);
+        NetworkChannel Reach(Uri endpoint) => new(endpoint, options.AttemptTimeout, tls?.Current, credentials, tls) { RefusesLag = true };
 
         NetworkChannel Named(string text) => options.TryReach(text, out Uri? endpoint)
             ? Reach(endpoint!)
@@ -144,8 +148,8 @@ internal sealed class EtcdClient : IDisposable
             EtcdMethods.LeaseKeepAlive, new LeaseKeepAliveRequest { ID = lease }, LeaseKeepAliveResponse.Parser, member, cancellationToken);
         if (renewed.TTL <= 0) return default;
 
-        RangeRequest question = new() { Key = readable, CountOnly = true };
-        RangeResponse confirmed = await AttemptAsync(EtcdMethods.Range, question, RangeResponse.Parser, member, cancellationToken);
+        EndWatchesElsewhere();
+        RangeResponse confirmed = await CountAsync(readable, member, cancellationToken);
         return confirmed.Header.RaftTerm == renewed.Header.RaftTerm
             ? (renewed.TTL, confirmed.Count == 0)
             : throw new EtcdException(
@@ -162,7 +166,15 @@ internal sealed class EtcdClient : IDisposable
     {
         IEtcdChannel channel = _members.Current;
         await using IEtcdWatch watch = channel.Watch(request);
-        while (true) yield return await ReadAsync();
+        _watches[watch] = channel;
+        try
+        {
+            while (true) yield return await ReadAsync();
+        }
+        finally
+        {
+            _watches.TryRemove(watch, out _);
+        }
 
         async Task<WatchResponse> ReadAsync()
         {
@@ -187,6 +199,38 @@ internal sealed class EtcdClient : IDisposable
     {
         _discovery?.Dispose();
         _members.Dispose();
+    }
+
+    /// <summary>
+    /// A renewal shows only whether the current member lags. So watches must not stay at a member that the calls have left.
+    /// </summary>
+    private void EndWatchesElsewhere()
+    {
+        foreach (IEtcdChannel left in _members.All.Intersect(_watches.Values).Where(member => member != _members.Current)) left.Reset();
+    }
+
+    /// <summary>
+    /// The read of a renewal. A member of `tenure serve` that lags passes a plain count on to its leader, which would hide that
+    /// its watches are late. A count with a limit waits for the member's own log. If that times out, the watches end, and the
+    /// client goes on to the next member. Meanwhile a plain count saves the renewal, because the next member may be down.
+    /// </summary>
+    private async Task<RangeResponse> CountAsync(ByteString key, IEtcdChannel member, CancellationToken cancellationToken)
+    {
+        if (_members.All.Count == 1) return await SendAsync(limit: 0);
+
+        Task<RangeResponse> own = SendAsync(limit: 1);
+        await own.WaitAsync(_attemptTimeout / 2, _runtime.LimitTime, cancellationToken).SuppressThrowing();
+        if (own.IsCompleted) return await own;
+
+        Task<RangeResponse> plain = SendAsync(limit: 0);
+        _ = _runtime.Run(async () => await Task.WhenAll(own, plain).SuppressThrowing()); // A late failure must not stay unobserved.
+        return await await Task.WhenAny(own, plain);
+
+        Task<RangeResponse> SendAsync(long limit)
+        {
+            RangeRequest count = new() { Key = key, CountOnly = true, Limit = limit };
+            return AttemptAsync(EtcdMethods.Range, count, RangeResponse.Parser, member, cancellationToken);
+        }
     }
 
     private async Task<T> CallAsync<T>(string method, IMessage request, MessageParser<T> parser, CancellationToken cancellationToken)

@@ -133,10 +133,11 @@ internal sealed class Connection : IDisposable
     /// Opens a call for watches. It asks the member to end the watches if it loses its leader. Otherwise a member that
     /// is cut off from the others would respond to pings but never report a change.
     /// </summary>
-    public AsyncDuplexStreamingCall<IMessage, IMessage> Watch(string? token)
+    public AsyncDuplexStreamingCall<IMessage, IMessage> Watch(string? token, bool refusesLag)
     {
         Metadata headers = Headers(token);
         headers.Add(EtcdMetadata.NeedsLeader, EtcdMetadata.True);
+        if (refusesLag) headers.Add(EtcdMetadata.RefusesLag, EtcdMetadata.True);
         Method<IMessage, IMessage> method = EtcdMethod.Of(EtcdMethods.Watch, WatchResponse.Parser);
         return Start(() => _invoker.AsyncDuplexStreamingCall(method, null, new CallOptions(headers)));
     }

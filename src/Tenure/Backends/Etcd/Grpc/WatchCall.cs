@@ -27,10 +27,10 @@ internal sealed class WatchCall
     private readonly Dictionary<long, SharedWatch> _watches = [];
     private bool _isOver;
 
-    public WatchCall(Connection connection, string? token)
+    public WatchCall(Connection connection, string? token, bool refusesLag)
     {
         _connection = connection;
-        _call = connection.Watch(token);
+        _call = connection.Watch(token, refusesLag);
         _ = SendAsync();
         _ = DistributeAsync();
     }

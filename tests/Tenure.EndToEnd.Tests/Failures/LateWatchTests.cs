@@ -1,0 +1,49 @@
+using Google.Protobuf;
+using Tenure.EndToEnd.Tests.Doctor;
+using Tenure.Etcd;
+using Tenure.Etcd.Grpc;
+using Tenure.Wire.Etcd;
+using Tenure.Wire.Protos;
+
+namespace Tenure.EndToEnd.Tests.Failures;
+
+/// <summary>Watches at a follower whose link needs minutes for one write.</summary>
+[Trait("Category", "All")]
+[Trait("Category", "Liveness")]
+public sealed class LateWatchTests
+{
+    private static readonly ByteString Key = ByteString.CopyFromUtf8("large");
+
+    /// <summary>The library's client has no lease and sends no request here, as in a process that only observes.</summary>
+    [SkippableFact]
+    public async Task A_follower_that_lags_ends_the_watches_of_the_library_and_no_others()
+    {
+        await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(Members: 3, ElectionMs: 3000));
+        ClusterMember leader = await cluster.LeaderAsync(), far = cluster.Members.First(member => member != leader);
+        await far.KillAsync();
+        using SlowLink link = new(far.PeerUrl);
+        await cluster.RestartAsync(far, "--listen-peer-urls", link.TargetUrl);
+        await cluster.UntilHealthyAsync();
+
+        using CancellationTokenSource deadline = new(Eventually.Deadline);
+        using EtcdCluster library = new(new EtcdOptions { Endpoints = { far.ClientUrl }, DiscoverMembers = false });
+        await using IAsyncEnumerator<WatchResponse> own = Watch();
+        await own.MoveNextAsync();
+        using NetworkChannel channel = new(new Uri(far.ClientUrl), Eventually.Deadline);
+        await using IEtcdWatch other = channel.Watch(new WatchCreateRequest { Key = Key });
+        await other.ReadAsync(deadline.Token);
+
+        link.IsNarrow = true;
+        PutRequest put = new() { Key = Key, Value = ByteString.CopyFrom(new byte[1 << 20]) };
+        (await leader.Grpc.CallAsync(EtcdMethods.Put, put.ToByteArray())).IsOk.ShouldBeTrue();
+
+        (await Should.ThrowAsync<EtcdException>(own.MoveNextAsync().AsTask())).Message.ShouldEndWith("because it lags behind the cluster");
+        await using IAsyncEnumerator<WatchResponse> next = Watch();
+        (await Should.ThrowAsync<EtcdException>(next.MoveNextAsync().AsTask())).Message.ShouldEndWith("because it lags behind the cluster");
+
+        link.IsNarrow = false;
+        (await other.ReadAsync(deadline.Token)).ShouldNotBeNull().Events.ShouldHaveSingleItem();
+
+        IAsyncEnumerator<WatchResponse> Watch() => library.Client.WatchAsync(new() { Key = Key }, deadline.Token).GetAsyncEnumerator();
+    }
+}
