@@ -1,4 +1,3 @@
-using Tenure.Etcd;
 using Tenure.Simulator.Clients;
 using Tenure.Simulator.Hosts;
 using Tenure.Simulator.World;
