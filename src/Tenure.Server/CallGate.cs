@@ -69,9 +69,9 @@ internal sealed class CallGate : IDisposable
 
         if (call.IsFromGo) return NoConnection;
         if (status.Condition.HasFlag(MemberCondition.Stopped)) return EtcdErrors.Stopped;
-        string? lag = status.IsLaggingFollower ? "lags behind the cluster" : null;
-        return (ConditionText.Of(status.Condition).FirstOrDefault()?.Predicate ?? lag) is { } cause
-            ? EtcdErrors.MemberUnavailable with { Message = $"{EtcdErrors.MemberUnavailable.Message}, because it {cause}" }
+        if (status is { IsLaggingFollower: true, IsUnavailable: false }) return EtcdErrors.MemberLags;
+        return ConditionText.Of(status.Condition).FirstOrDefault() is { } cause
+            ? EtcdErrors.MemberUnavailable with { Message = $"{EtcdErrors.MemberUnavailable.Message}, because it {cause.Predicate}" }
             : EtcdErrors.MemberUnavailable;
     }
 

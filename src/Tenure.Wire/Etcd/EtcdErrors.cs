@@ -100,6 +100,7 @@ internal static class EtcdErrors
             + "use another member, or stop this one and save its data with 'tenure backup DATA-DIR FILE'");
     /// <summary>Tenure's own. The request has had no effect. The message may continue with the cause.</summary>
     public static readonly GrpcStatus MemberUnavailable = Error(Unavailable, "this member cannot serve requests");
+    public static readonly GrpcStatus MemberLags = Error(Unavailable, "this member cannot serve requests, because it lags");
 
     public static readonly GrpcStatus Unhealthy = Error(Unavailable, "unhealthy cluster");
     public static readonly GrpcStatus Stopped = Error(Unavailable, "server stopped");

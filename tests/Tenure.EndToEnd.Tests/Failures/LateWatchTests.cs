@@ -26,8 +26,11 @@ public sealed class LateWatchTests
         await cluster.UntilHealthyAsync();
 
         using CancellationTokenSource deadline = new(Eventually.Deadline);
-        using EtcdCluster library = new(new EtcdOptions { Endpoints = { far.ClientUrl }, DiscoverMembers = false });
-        await using IAsyncEnumerator<WatchResponse> own = Watch();
+        using EtcdCluster library = new(new EtcdOptions { Endpoints = { far.ClientUrl }, AttemptTimeout = Eventually.Deadline });
+        await library.Client.MemberListAsync(deadline.Token);
+        await Eventually.IsTrueAsync("another member is discovered", () => library.Client.Endpoints.Count() > 1);
+        await using IAsyncEnumerator<WatchResponse> own =
+            library.Client.WatchAsync(new() { Key = Key }, deadline.Token).GetAsyncEnumerator();
         await own.MoveNextAsync();
         using NetworkChannel channel = new(new Uri(far.ClientUrl), Eventually.Deadline);
         await using IEtcdWatch other = channel.Watch(new WatchCreateRequest { Key = Key });
@@ -37,13 +40,12 @@ public sealed class LateWatchTests
         PutRequest put = new() { Key = Key, Value = ByteString.CopyFrom(new byte[1 << 20]) };
         (await leader.Grpc.CallAsync(EtcdMethods.Put, put.ToByteArray())).IsOk.ShouldBeTrue();
 
-        (await Should.ThrowAsync<EtcdException>(own.MoveNextAsync().AsTask())).Message.ShouldEndWith("because it lags behind the cluster");
-        await using IAsyncEnumerator<WatchResponse> next = Watch();
-        (await Should.ThrowAsync<EtcdException>(next.MoveNextAsync().AsTask())).Message.ShouldEndWith("because it lags behind the cluster");
+        (await Should.ThrowAsync<EtcdException>(own.MoveNextAsync().AsTask())).Status.ShouldBe(EtcdErrors.MemberLags);
+        using NetworkChannel later = new(new Uri(far.ClientUrl), Eventually.Deadline) { RefusesLag = true };
+        await using IEtcdWatch refused = later.Watch(new WatchCreateRequest { Key = Key });
+        (await Should.ThrowAsync<EtcdException>(refused.ReadAsync(deadline.Token))).Status.ShouldBe(EtcdErrors.MemberLags);
 
         link.IsNarrow = false;
         (await other.ReadAsync(deadline.Token)).ShouldNotBeNull().Events.ShouldHaveSingleItem();
-
-        IAsyncEnumerator<WatchResponse> Watch() => library.Client.WatchAsync(new() { Key = Key }, deadline.Token).GetAsyncEnumerator();
     }
 }

@@ -7,7 +7,7 @@ using Tenure.Wire.Protos;
 
 namespace Tenure.Tests.Etcd;
 
-/// <summary>What a renewal finds out about a member that lags and keeps its watches open, against stand-ins.</summary>
+/// <summary>When the client leaves a member that lags, against stand-ins.</summary>
 [Trait("Category", "Liveness")]
 public sealed class LaggingMemberTests
 {
@@ -71,6 +71,21 @@ public sealed class LaggingMemberTests
         await RenewAsync(client);
 
         (left.WasReset, other.WasReset).ShouldBe((true, false));
+    }
+
+    [Fact]
+    public async Task A_watch_that_a_member_ends_for_its_lag_fails_only_if_there_is_another_member()
+    {
+        foreach (StandInChannel member in _members) member.WatchError = EtcdErrors.MemberLags;
+        using EtcdClient withBoth = Connect(_members), withOne = Connect(_members[0]);
+        await Should.ThrowAsync<EtcdException>(WatchAsync(withBoth).WaitAsync(Eventually.Deadline));
+
+        Task<IAsyncEnumerator<WatchResponse>> waiting = WatchAsync(withOne);
+        _members[0].WatchError = null;
+        _time.Advance(Backoff.DefaultMaxPause);
+
+        await using IAsyncEnumerator<WatchResponse> watch = await waiting.WaitAsync(Eventually.Deadline);
+        watch.Current.Created.ShouldBeTrue();
     }
 
     private static Task<(long, bool)> RenewAsync(EtcdClient client) =>

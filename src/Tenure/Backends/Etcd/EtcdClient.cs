@@ -161,22 +161,29 @@ internal sealed class EtcdClient : IDisposable
     /// Watches through one member, from the moment when the member confirms the watch. It always ends with an
     /// exception, even if the member ended the watch. The next watch uses another member.
     /// </summary>
+    /// <remarks>
+    /// If the only member lags, the watch is requested until it is confirmed again, and the caller must then read what it has
+    /// missed. An exception would make it read at once, and each timeout would drop the connection that the renewals use.
+    /// </remarks>
     public async IAsyncEnumerable<WatchResponse> WatchAsync(
         WatchCreateRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        IEtcdChannel channel = _members.Current;
-        await using IEtcdWatch watch = channel.Watch(request);
-        _watches[watch] = channel;
-        try
+        for (Backoff backoff = new(_runtime); ; await backoff.PauseAsync(cancellationToken))
         {
-            while (true) yield return await ReadAsync();
-        }
-        finally
-        {
-            _watches.TryRemove(watch, out _);
+            IEtcdChannel member = _members.Current;
+            await using IEtcdWatch open = member.Watch(request);
+            _watches[open] = member;
+            try
+            {
+                while (await ReadAsync(open, member) is { } response) yield return response;
+            }
+            finally
+            {
+                _watches.TryRemove(open, out _);
+            }
         }
 
-        async Task<WatchResponse> ReadAsync()
+        async Task<WatchResponse?> ReadAsync(IEtcdWatch watch, IEtcdChannel channel)
         {
             try
             {
@@ -186,6 +193,10 @@ internal sealed class EtcdClient : IDisposable
                     : throw new EtcdException(
                         new GrpcStatus(GrpcStatusCode.Aborted, $"the watch was cancelled: {response?.CancelReason}".TrimEnd(':', ' ')),
                         channel.Name);
+            }
+            catch (EtcdException exception) when (exception.Status == EtcdErrors.MemberLags && _members.All.Count == 1)
+            {
+                return null;
             }
             catch (EtcdException exception)
             {
