@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
@@ -24,6 +25,9 @@ internal sealed class EtcdClient : IDisposable
     private readonly ILogger _logger;
     private readonly EtcdMembers _members;
     private readonly MemberDiscovery? _discovery;
+
+    /// <summary>The member of each open watch.</summary>
+    private readonly ConcurrentDictionary<IEtcdWatch, IEtcdChannel> _watches = new();
 
     /// <param name="channels">One channel for each member.</param>
     /// <param name="attemptTimeout">How long the client waits for one member before it tries the next.</param>
@@ -56,7 +60,7 @@ internal sealed class EtcdClient : IDisposable
         return new EtcdClient(
             options.Endpoints.Select(Named), options.AttemptTimeout, runtime, logger, options.DiscoverMembers ? OpenDiscovered : null);
 
-        NetworkChannel Reach(Uri endpoint) => new(endpoint, options.AttemptTimeout, tls?.Current, credentials, tls);
+        NetworkChannel Reach(Uri endpoint) => new(endpoint, options.AttemptTimeout, tls?.Current, credentials, tls) { RefusesLag = true };
 
         NetworkChannel Named(string text) => options.TryReach(text, out Uri? endpoint)
             ? Reach(endpoint!)
@@ -144,8 +148,8 @@ internal sealed class EtcdClient : IDisposable
             EtcdMethods.LeaseKeepAlive, new LeaseKeepAliveRequest { ID = lease }, LeaseKeepAliveResponse.Parser, member, cancellationToken);
         if (renewed.TTL <= 0) return default;
 
-        RangeRequest question = new() { Key = readable, CountOnly = true };
-        RangeResponse confirmed = await AttemptAsync(EtcdMethods.Range, question, RangeResponse.Parser, member, cancellationToken);
+        EndWatchesElsewhere();
+        RangeResponse confirmed = await CountAsync(readable, member, cancellationToken);
         return confirmed.Header.RaftTerm == renewed.Header.RaftTerm
             ? (renewed.TTL, confirmed.Count == 0)
             : throw new EtcdException(
@@ -157,14 +161,29 @@ internal sealed class EtcdClient : IDisposable
     /// Watches through one member, from the moment when the member confirms the watch. It always ends with an
     /// exception, even if the member ended the watch. The next watch uses another member.
     /// </summary>
+    /// <remarks>
+    /// If the only member lags, the watch is requested until it is confirmed again, and the caller must then read what it has
+    /// missed. An exception would make it read at once, and each timeout would drop the connection that the renewals use.
+    /// </remarks>
     public async IAsyncEnumerable<WatchResponse> WatchAsync(
         WatchCreateRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        IEtcdChannel channel = _members.Current;
-        await using IEtcdWatch watch = channel.Watch(request);
-        while (true) yield return await ReadAsync();
+        for (Backoff backoff = new(_runtime); ; await backoff.PauseAsync(cancellationToken))
+        {
+            IEtcdChannel member = _members.Current;
+            await using IEtcdWatch open = member.Watch(request);
+            _watches[open] = member;
+            try
+            {
+                while (await ReadAsync(open, member) is { } response) yield return response;
+            }
+            finally
+            {
+                _watches.TryRemove(open, out _);
+            }
+        }
 
-        async Task<WatchResponse> ReadAsync()
+        async Task<WatchResponse?> ReadAsync(IEtcdWatch watch, IEtcdChannel channel)
         {
             try
             {
@@ -174,6 +193,10 @@ internal sealed class EtcdClient : IDisposable
                     : throw new EtcdException(
                         new GrpcStatus(GrpcStatusCode.Aborted, $"the watch was cancelled: {response?.CancelReason}".TrimEnd(':', ' ')),
                         channel.Name);
+            }
+            catch (EtcdException exception) when (exception.Status == EtcdErrors.MemberLags && _members.All.Count == 1)
+            {
+                return null;
             }
             catch (EtcdException exception)
             {
@@ -187,6 +210,38 @@ internal sealed class EtcdClient : IDisposable
     {
         _discovery?.Dispose();
         _members.Dispose();
+    }
+
+    /// <summary>
+    /// A renewal shows only whether the current member lags. So watches must not stay at a member that the calls have left.
+    /// </summary>
+    private void EndWatchesElsewhere()
+    {
+        foreach (IEtcdChannel left in _members.All.Intersect(_watches.Values).Where(member => member != _members.Current)) left.Reset();
+    }
+
+    /// <summary>
+    /// The read of a renewal. A member of `tenure serve` that lags passes a plain count on to its leader, which would hide that
+    /// its watches are late. A count with a limit waits for the member's own log. If that times out, the watches end, and the
+    /// client goes on to the next member. Meanwhile a plain count saves the renewal, because the next member may be down.
+    /// </summary>
+    private async Task<RangeResponse> CountAsync(ByteString key, IEtcdChannel member, CancellationToken cancellationToken)
+    {
+        if (_members.All.Count == 1) return await SendAsync(limit: 0);
+
+        Task<RangeResponse> own = SendAsync(limit: 1);
+        await own.WaitAsync(_attemptTimeout / 2, _runtime.LimitTime, cancellationToken).SuppressThrowing();
+        if (own.IsCompleted) return await own;
+
+        Task<RangeResponse> plain = SendAsync(limit: 0);
+        _ = _runtime.Run(async () => await Task.WhenAll(own, plain).SuppressThrowing()); // A late failure must not stay unobserved.
+        return await await Task.WhenAny(own, plain);
+
+        Task<RangeResponse> SendAsync(long limit)
+        {
+            RangeRequest count = new() { Key = key, CountOnly = true, Limit = limit };
+            return AttemptAsync(EtcdMethods.Range, count, RangeResponse.Parser, member, cancellationToken);
+        }
     }
 
     private async Task<T> CallAsync<T>(string method, IMessage request, MessageParser<T> parser, CancellationToken cancellationToken)
