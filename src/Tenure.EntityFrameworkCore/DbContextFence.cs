@@ -85,6 +85,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
                     Spare.CountOpening(-1);
                     // SQLite opens a temporary database then.
                     if (connection.ConnectionString is null or "") return Defer("it has no connection string", withoutDatabase);
+                    await Spare.OnOpenedAsync(connection, cancellationToken);
                     if (checksGuards) await CheckGuardsAsync(scope.ServiceProvider, cancellationToken);
                     return await action(connection);
                 },

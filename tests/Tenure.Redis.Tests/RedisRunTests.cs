@@ -21,6 +21,23 @@ public sealed class RedisRunTests(SharedDeployment shared) : MixedVersionSuite, 
     }
 
     [SkippableFact]
+    public async Task The_run_of_a_dead_worker_is_shown_as_abandoned()
+    {
+        string[] place = await PlaceAsync();
+        await using ChildProcess run = TenureCommand.Start(
+            ["run", "import", .. place, "--lease", "4", "--schedule", "@every 1s", "--", "sh", "-c", "echo begun; exec sleep 600"]);
+        await run.Output.WaitForLinesAsync(1);
+
+        run.Send(Signal.Kill);
+
+        await Eventually.IsTrueAsync("the job shows it", _ => IsAbandonedAsync(["schedule", "import", .. place]));
+        (await IsAbandonedAsync(["schedule", .. place])).ShouldBeTrue();
+
+        static async Task<bool> IsAbandonedAsync(string[] arguments) =>
+            (await TenureCommand.RunAsync([.. arguments, "--json"])).Text.Contains("\"abandoned\"", StringComparison.Ordinal);
+    }
+
+    [SkippableFact]
     public async Task A_user_who_may_not_scan_is_advised_to_list_a_set()
     {
         await using RedisServer server = await RedisServer.StartAsync("user default on nopass ~* &* +@all -scan -keys");

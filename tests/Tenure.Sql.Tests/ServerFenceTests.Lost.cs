@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Net;
 using System.Net.Sockets;
+using Dapper;
+using Npgsql;
 
 namespace Tenure.Sql.Tests;
 
@@ -56,8 +58,9 @@ public abstract partial class ServerFenceTests<TDatabase>
         await using DbConnection failed = await Database.OpenAsync();
         DbTransaction open = await fence.BeginTransactionAsync(failed, Token(1));
         await IncrementAsync(failed, open);
-        Task request = WaitForRowAsync(await pool.OpenConnectionAsync());
         DataSourceFence host = new(new SqlFence(Scope), pool);
+        await host.GetStatusAsync();
+        Task request = WaitForRowAsync(await pool.OpenConnectionAsync());
 
         (await host.Spare.PeekTokensAsync(default)).ShouldContain(Token(1));
         await host.RaiseAsync(Token(2));
@@ -144,6 +147,38 @@ public abstract partial class ServerFenceTests<TDatabase>
                 _ = new NetworkStream(client).CopyToAsync(new NetworkStream(server));
                 _ = new NetworkStream(server).CopyToAsync(new NetworkStream(client));
             }
+        }
+    }
+}
+
+public sealed partial class PostgresFenceTests
+{
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task A_takeover_that_waits_for_its_pool_spares_a_leader_of_the_same_name_in_another_schema()
+    {
+        SqlFence other = await ProvisionAsync();
+        await using DbConnection healthy = await Database.OpenAsync();
+        await healthy.ExecuteAsync("CREATE SCHEMA IF NOT EXISTS staging");
+        const string Settings = "Maximum Pool Size=1;No Reset On Close=true;Timeout=3";
+        const string Choose = "SET search_path = staging";
+        await using NpgsqlDataSource pool =
+            new NpgsqlDataSourceBuilder($"{await Database.ConnectionStringAsync()};{Settings}")
+                .UsePhysicalConnectionInitializer(opened => opened.Execute(Choose), opened => opened.ExecuteAsync(Choose)).Build();
+        DataSourceFence host = new(new SqlFence(Scope), pool);
+        await ((IDatabaseFence)host).UseAsync(ProvisionInPoolAsync, default);
+        await using DbTransaction transaction = await other.BeginTransactionAsync(healthy, Token(1));
+
+        await using (await pool.OpenConnectionAsync())
+            await Should.ThrowAsync<NpgsqlException>(() => host.RaiseAsync(Token(50)));
+
+        await IncrementAsync(healthy, transaction);
+        await transaction.CommitAsync();
+
+        static async Task<bool> ProvisionInPoolAsync(SqlFence fence, DbConnection connection)
+        {
+            await fence.ProvisionAsync(connection);
+            return true;
         }
     }
 }

@@ -20,7 +20,7 @@ internal sealed class Agenda<TJob>(int slots, ulong seed)
 
     public int FreeSlots => slots - _usedSlots;
 
-    public bool HasFreeSlot => _usedSlots < slots;
+    private bool HasFreeSlot => _usedSlots < slots;
 
     /// <summary>When <see cref="TakeNext"/> or <see cref="FindWaiting"/> next has a job; null if there is none.</summary>
     public long? WakeAt

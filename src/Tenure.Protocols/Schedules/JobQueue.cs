@@ -49,7 +49,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
     /// <inheritdoc cref="Agenda{TJob}.WakeAt"/>
     public long? WakeAt => _agenda.WakeAt;
 
-    public bool HasFreeSlot => _agenda.HasFreeSlot;
+    public int HeldBack => _heldBack.Count;
 
     /// <summary>Whether a job has been without a visit since it was due at this instant, or is held back.</summary>
     public bool HasBacklog(long by) => _agenda.FindLate(by) is not null || _heldBack.Count > 0;

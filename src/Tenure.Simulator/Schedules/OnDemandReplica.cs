@@ -78,7 +78,7 @@ internal sealed class OnDemandReplica : ScheduleCandidate
     private async Task WatchTurnAsync(Leadership leadership, Task turn)
     {
         JobKnowledge? known = _dispatcher.Find(leadership.Token.Scope)?.Known;
-        bool isTakeover = known is { HasLostRun: true } or { State.Last.Status: RunStatus.Running };
+        bool isTakeover = known is { NeedsRaise: true } or { State.Last.Status: RunStatus.Running };
         if (isTakeover && _turns >= Job.Slots) World.Reach("takeover without a slot");
         if (!isTakeover) _turns++;
         if (_turns > Job.Slots && !_hasLookahead) World.Report("run-limit", $"{Name} leads {_turns} jobs at a time");

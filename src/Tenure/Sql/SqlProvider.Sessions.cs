@@ -10,6 +10,9 @@ internal abstract partial class SqlProvider
     /// <summary>Null if the database runs in this process.</summary>
     public virtual ServerStatements? Server => null;
 
+    /// <summary>Selects what decides which tables a session's statements mean. Null if no copy can bypass the pool.</summary>
+    public virtual string? SessionIdentity => null;
+
     /// <summary>Whether the driver runs a command in autocommit mode if its transaction was rolled back.</summary>
     public virtual bool IgnoresEndedTransaction => false;
 
@@ -32,22 +35,7 @@ internal abstract partial class SqlProvider
     public virtual DbConnection? Copy(DbConnection connection) => (connection as ICloneable)?.Clone() as DbConnection;
 
     /// <summary>Like <see cref="Copy"/>, but the connection does not wait for the pool. Null if it cannot.</summary>
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the method, a copy gets the new settings.")]
-    public virtual DbConnection? CopyWithoutPool(DbConnection connection)
-    {
-        if (Server is null) return null;
-        string settings = $"{connection.ConnectionString};Pooling=false";
-
-        // Npgsql and MySqlConnector keep their passwords and TLS callbacks only in this way.
-        if (connection.GetType().GetMethod("CloneWith", [typeof(string)]) is { } cloneWith)
-            return (DbConnection?)cloneWith.Invoke(connection, [settings]);
-
-        // Other drivers hide the password of a connection that has been open, and a failed login may lock the account.
-        DbConnectionStringBuilder keys = new() { ConnectionString = settings };
-        DbConnection? copy = keys.ContainsKey("Password") || keys.ContainsKey("Pwd") ? Copy(connection) : null;
-        copy?.ConnectionString = settings;
-        return copy;
-    }
+    public virtual Task<DbConnection?> CopyWithoutPoolAsync(DbConnection connection) => Task.FromResult<DbConnection?>(null);
 
     /// <summary>Whether the driver shares its sessions among open connections.</summary>
     public virtual bool IsMultiplexed(DbConnection connection) => false;
@@ -97,4 +85,19 @@ internal abstract partial class SqlProvider
     /// database without <see cref="FenceTable.RequireIntact"/>.
     /// </summary>
     public virtual Task PrepareCommitAsync(DbTransaction transaction) => Task.CompletedTask;
+
+    /// <summary>Only the drivers' own method keeps their passwords and TLS callbacks. A wrapped connection lacks it.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the method, the caller uses the pool.")]
+    protected static async Task<DbConnection?> CloneWithoutPoolAsync(DbConnection connection, string furtherSettings = "")
+    {
+        string settings = $"{connection.ConnectionString};Pooling=false{furtherSettings}";
+        Type driver = connection.GetType();
+
+        // Npgsql's documentation suggests password providers whose synchronous form only throws.
+        object? cloning = driver.GetMethod("CloneWithAsync")?.Invoke(connection, [settings, CancellationToken.None]);
+        if (cloning?.GetType().GetMethod(nameof(ValueTask.AsTask))?.Invoke(cloning, []) is not Task clone)
+            return (DbConnection?)driver.GetMethod("CloneWith", [typeof(string)])?.Invoke(connection, [settings]);
+        await clone;
+        return (DbConnection?)clone.GetType().GetProperty(nameof(Task<>.Result))?.GetValue(clone);
+    }
 }

@@ -114,6 +114,21 @@ public sealed class LostLeaseTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_loss_of_only_the_record_does_not_begin_the_wait_for_a_later_loss_of_the_lease()
+    {
+        await StartAfterFirstTicksAsync();
+        _records[StoreRecord.NameOf("bill:0", ScheduleFormat.Key)].Text = null;
+        await new JobCatalog(_host.Services.Election("shop")).AnnounceAsync(["bill:0"], default);
+        await PassUntilAsync("the record exists again", () => Dispatcher.Find("bill:0") is { State.Token: 0, Visit: null });
+
+        _records["bill:0"].Text = null;
+        _clock.SetUtcNow(NextTick);
+
+        await PassUntilAsync("the others have run", () => _started.Count + Waiting == 2 * Tenants);
+        Waiting.ShouldBe(1);
+    }
+
+    [Fact]
     public async Task A_run_whose_record_is_lost_is_fenced_before_the_next_tick()
     {
         await StartAfterFirstTicksAsync();

@@ -18,6 +18,8 @@ public sealed class SetTakeoverTests : IAsyncLifetime
     private readonly TaskCompletionSource _finish = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IHost _survivor = null!;
 
+    private JobDispatcher Dispatcher => _survivor.Services.GetRequiredKeyedService<HostedJobSet>("shop").Dispatcher;
+
     public async Task InitializeAsync()
     {
         _replicas.Work = (tick, lost) => tick.Job == "busy" ? _finish.Task.WaitAsync(lost) : Task.CompletedTask;
@@ -41,12 +43,38 @@ public sealed class SetTakeoverTests : IAsyncLifetime
 
         await _replicas.StatusAsync("begun", job => job.Runs is [{ Result: RunResult.Interrupted }]);
         _fence.Tokens["begun"].Number.ShouldBeGreaterThan(former);
-        JobDispatcher dispatcher = _survivor.Services.GetRequiredKeyedService<HostedJobSet>("shop").Dispatcher;
-        await Eventually.IsTrueAsync("the job waits again", () => dispatcher.Find("begun")!.Visit is null);
+        await Eventually.IsTrueAsync("the job waits again", () => Dispatcher.Find("begun")!.Visit is null);
         _finish.SetResult();
         await _replicas.StartsAsync(3);
 
         _replicas.Started.Select(run => $"{run.Tick.Job} {run.Tick.Attempt}").ShouldBe(["busy 1", "begun 2", "older 1"]);
+    }
+
+    [Fact]
+    public async Task The_run_of_a_job_that_was_dropped_is_still_fenced_if_its_replica_fails()
+    {
+        long former = await BeginAndFailAsync(async () =>
+        {
+            Dispatcher.Update(changed: [], dropped: ["begun"]);
+            await _replicas.LogsAsync("has left its source during a run");
+        });
+
+        await Eventually.IsTrueAsync("the fence is raised", () => _fence.Tokens["begun"].Number > former);
+    }
+
+    [Fact]
+    public async Task A_run_that_has_failed_on_another_replica_is_fenced_because_that_may_have_lost_its_database()
+    {
+        long former = await BeginAndFailAsync(async () =>
+        {
+            using LeaderElection failing = _survivor.Services.Election("shop").OpenJob("begun");
+            await new ScheduleDocument(failing).UpdateAsync(seen => Fail(seen.State!, seen.State!.Last!), default);
+        });
+
+        await Eventually.IsTrueAsync("the fence is raised", () => _fence.Tokens["begun"].Number > former);
+
+        static ScheduleState Fail(ScheduleState state, RunState run) =>
+            state.WithLast(run with { Status = RunStatus.Failed, Ended = run.Started, Error = "a timeout" });
     }
 
     [Fact]
@@ -64,11 +92,11 @@ public sealed class SetTakeoverTests : IAsyncLifetime
     {
         _fence.IsUnreadable = true;
 
-        (await ReportsAsync(_survivor, "a takeover may wait for a free slot: no connection")).Status.ShouldBe(HealthStatus.Degraded);
+        (await ReportsAsync(_survivor, "a takeover may wait for a free slot: IOException")).Status.ShouldBe(HealthStatus.Degraded);
     }
 
     /// <summary>Nothing announces the start. Returns the token, after the survivor has begun to stand by.</summary>
-    private async Task<long> BeginAndFailAsync()
+    private async Task<long> BeginAndFailAsync(Func<Task>? meanwhile = null)
     {
         using LeaderElection failing = _survivor.Services.Election("shop").OpenJob("begun", new() { CandidateId = "failing" });
         await using Leadership leadership = await failing.CampaignAsync();
@@ -76,6 +104,7 @@ public sealed class SetTakeoverTests : IAsyncLifetime
         await new ScheduleDocument(failing).UpdateAsync(seen => Start(seen.State!), default);
         _fence.Tokens["begun"] = leadership.Token;
         await Eventually.IsTrueAsync("the survivor stands by", () => _replicas.Elections.CountCandidates("begun") == 2);
+        if (meanwhile is not null) await meanwhile();
         return leadership.Token.Number;
 
         ScheduleState Start(ScheduleState state) => state with

@@ -11,7 +11,7 @@ internal static class RestoredRecord
 
     public static bool IsOlder(ScheduleState state, ScheduleState? remembered, long now) =>
         remembered is { AliasOf: null } && state.AliasOf is null
-        && (HasLostRuns(state, remembered, now) || HasLostPause(state, remembered));
+        && (NeedsRaises(state, remembered, now) || HasLostPause(state, remembered));
 
     /// <summary>Returns what to write, or null if nothing is missing. Writing it needs no leadership.</summary>
     public static ScheduleState? Correct(ScheduleState state, ScheduleState? remembered, long now)
@@ -26,7 +26,7 @@ internal static class RestoredRecord
         }
 
         // If the record lists lost ticks, another replica has been here, and the marks have done their work.
-        if (HasLostRuns(state, remembered!, now) && state.Lost is null) corrected = WithMarks(corrected, remembered!);
+        if (NeedsRaises(state, remembered!, now) && state.Lost is null) corrected = WithMarks(corrected, remembered!);
         return ReferenceEquals(corrected, state) ? null : corrected;
     }
 
@@ -35,7 +35,7 @@ internal static class RestoredRecord
         .Aggregate(state, (next, mark) => LostEffects.Raise(next, mark with { UnrecordedAfter = state.Cursor }));
 
     /// <summary>A reset moves the cursor back too, but only from the future, and it keeps the runs.</summary>
-    private static bool HasLostRuns(ScheduleState state, ScheduleState remembered, long now) =>
+    private static bool NeedsRaises(ScheduleState state, ScheduleState remembered, long now) =>
         state.Cursor < remembered.Cursor && !remembered.NeedsReset(now) && remembered.Last is { } last && !state.Runs.Any(last.IsSameRun);
 
     private static bool HasLostPause(ScheduleState state, ScheduleState remembered)

@@ -29,6 +29,7 @@ internal class DataSourceFence(SqlFence sqlFence, DbDataSource source) : IDataba
     {
         CallerContext.Leave();
         await using DbConnection connection = await OpenAsync(cancellationToken);
+        await Spare.OnOpenedAsync(connection, cancellationToken);
         return await action(sqlFence, connection);
     }
 

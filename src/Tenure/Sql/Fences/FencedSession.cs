@@ -42,7 +42,7 @@ internal sealed class FencedSession(FenceRow row, FencingToken token, long id, F
     {
         try
         {
-            await using DbConnection? spare = row.Provider.CopyWithoutPool(pooled);
+            await using DbConnection? spare = await row.Provider.CopyWithoutPoolAsync(pooled);
             if (spare is not null) await SendAsync(spare);
             return spare is not null;
         }
@@ -62,7 +62,8 @@ internal sealed class FencedSession(FenceRow row, FencingToken token, long id, F
         }
         catch (Exception exception) when (exception is DbException or TimeoutException or IOException or SocketException)
         {
-            return exception is DbException { SqlState: not null, IsTransient: false };
+            return exception is DbException error
+                && (error is { SqlState: not null, IsTransient: false } || row.Provider.IsPermanent(error));
         }
     }
 

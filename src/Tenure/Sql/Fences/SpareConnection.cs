@@ -17,8 +17,18 @@ internal sealed class SpareConnection(SqlFence fence, IDatabaseFence database)
     private readonly SemaphoreSlim _turn = new(1);
     private int _opening;
 
+    /// <summary>The <see cref="SqlProvider.SessionIdentity"/> of the pool's connections.</summary>
+    private volatile string? _identity;
+
+    /// <summary>Closed between its uses. Npgsql never frees the settings of a clone, and a password may change with each.</summary>
+    private DbConnection? _spare;
+
     /// <summary>Counts the fence's calls that have no connection from the pool yet.</summary>
     public void CountOpening(int change) => Interlocked.Add(ref _opening, change);
+
+    /// <summary>Call it with each open connection from the pool. Only the first one costs a statement.</summary>
+    public async Task OnOpenedAsync(DbConnection pooled, CancellationToken cancellationToken) =>
+        _identity ??= await ReadIdentityAsync(pooled, cancellationToken);
 
     /// <summary>Runs a raise. If it waits for the pool, this ends the former leaders' transactions meanwhile.</summary>
     public Task<T> RaiseAsync<T>(IReadOnlyList<FencingToken> tokens, Func<Task<T>> raise) => RunBesideAsync(raise, async (spare, over) =>
@@ -72,15 +82,38 @@ internal sealed class SpareConnection(SqlFence fence, IDatabaseFence database)
         try
         {
             using TransactionScope outside = new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
-            await using DbConnection pooled = database.Source.CreateConnection();
-            await using DbConnection? spare = fence.Row(pooled, fence.Scope).Provider.CopyWithoutPool(pooled);
-            if (spare is null) return;
-            await spare.OpenAsync(over);
-            await action(spare, over);
+            if (_identity is null || (_spare ??= await CreateAsync()) is not { } spare) return;
+            try
+            {
+                await spare.OpenAsync(over);
+
+                // In another schema, an election of the same name may have a healthy leader.
+                if (await ReadIdentityAsync(spare, over) == _identity) await action(spare, over);
+                await spare.CloseAsync();
+            }
+            catch
+            {
+                _spare = null;
+                await spare.DisposeAsync();
+                throw;
+            }
         }
         finally
         {
             _turn.Release();
         }
     }
+
+    private async Task<DbConnection?> CreateAsync()
+    {
+        await using DbConnection pooled = database.Source.CreateConnection();
+        return await ProviderOf(pooled).CopyWithoutPoolAsync(pooled);
+    }
+
+    private async Task<string?> ReadIdentityAsync(DbConnection connection, CancellationToken cancellationToken) =>
+        ProviderOf(connection).SessionIdentity is { } query
+            ? (string?)await connection.ReadValueAsync(query, transaction: null, cancellationToken)
+            : null;
+
+    private SqlProvider ProviderOf(DbConnection connection) => fence.Row(connection, fence.Scope).Provider;
 }

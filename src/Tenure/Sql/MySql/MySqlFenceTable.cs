@@ -117,7 +117,7 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
 
     public override string MarkSession => Lock;
 
-    /// <remarks>A server that has restarted uses the numbers again.</remarks>
+    /// <remarks>A server that has restarted uses the numbers again. The mark spares all sessions but this leader's.</remarks>
     public override string EndLost => field ??= $"DO 0; KILL IF(IS_USED_LOCK({Mark("@token", "@lost")}) = @lost, @lost, 0)";
 
     public override string RightToEnd => "PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB";

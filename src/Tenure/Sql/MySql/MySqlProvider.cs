@@ -19,6 +19,8 @@ internal sealed class MySqlProvider : SqlProvider
 
     public override bool CommitsEachSchemaChange => true;
 
+    public override string SessionIdentity => "(SELECT COALESCE(DATABASE(), ''))";
+
     public override ServerStatements Server => new MySqlServerStatements();
 
     public override (string Condition, string Name) AnyTableQuery => ("table_type = 'BASE TABLE' AND table_schema", "table_name");
@@ -94,6 +96,14 @@ internal sealed class MySqlProvider : SqlProvider
             or 1054 or 1064 or 1103; // The table has other columns, or a name that the server does not accept.
 
     public override bool CannotEndSession(DbException exception) => ErrorNumber(exception) is 1094 or 1095;
+
+    /// <remarks>Oracle's clone lacks the password of a connection that has been open, and failed logins may lock the account.</remarks>
+    public override async Task<DbConnection?> CopyWithoutPoolAsync(DbConnection connection)
+    {
+        DbConnectionStringBuilder settings = new() { ConnectionString = connection.ConnectionString };
+        bool showsPassword = settings.ContainsKey("Password") || settings.ContainsKey("Pwd");
+        return showsPassword || connection.GetType().Namespace != MySqlPool.OraclesDriver ? await CloneWithoutPoolAsync(connection) : null;
+    }
 
     public override Func<bool>? WatchLoss(DbConnection connection, DbTransaction? transaction) => connection.GetType().Namespace switch
     {

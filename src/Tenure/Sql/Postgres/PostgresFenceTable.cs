@@ -107,10 +107,12 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
 
     /// <remarks>
     /// A pooler gives a session to others, so the number is that of the transaction. After a failover, another one may have it, but
-    /// hardly with the election's mark. A commit that waits for a standby must not become visible before that has it.
+    /// hardly with the election's mark. A commit that waits for a standby must not become visible before that has it,
+    /// and only the user who logged in sees that wait.
     /// </remarks>
     public override string EndLost => field ??= $"""
-        SELECT {EndHolder} FROM pg_locks AS holder
+        SELECT set_config('role', 'none', true);
+        SELECT pg_terminate_backend(holder.pid) FROM pg_locks AS holder
         WHERE holder.locktype = 'advisory' AND holder.objsubid = 1 AND {HasElectionBits("@scope")} AND holder.pid IN (
             SELECT pid FROM pg_stat_activity
             WHERE backend_xid::text = (@lost % 4294967296)::text AND wait_event IS DISTINCT FROM 'SyncRep')

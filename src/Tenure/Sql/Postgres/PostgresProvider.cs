@@ -21,6 +21,8 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override bool HasElectionSchema => true;
 
+    public override string SessionIdentity => "SELECT concat_ws(' ', current_database(), current_user, current_setting('search_path'))";
+
     public override ServerStatements Server => new PostgresServerStatements();
 
     public override (string Condition, string Name) AnyTableQuery => ("cls.relkind IN ('r', 'v', 'm', 'f', 'p')", "cls.relname");
@@ -124,7 +126,7 @@ internal sealed class PostgresProvider : SqlProvider
     /// <remarks>
     /// A copy lacks the certificates of <c>UseRootCertificate</c>, and would trust other servers. Multiplexing needs the pool.
     /// </remarks>
-    public override DbConnection? CopyWithoutPool(DbConnection connection)
+    public override async Task<DbConnection?> CopyWithoutPoolAsync(DbConnection connection)
     {
         DbConnectionStringBuilder settings = new() { ConnectionString = connection.ConnectionString };
         string[] pairs =
@@ -134,7 +136,11 @@ internal sealed class PostgresProvider : SqlProvider
         ];
         bool mayHaveRoots = pairs.Any(pair => pair is "SSLMODE=VERIFYCA" or "SSLMODE=VERIFYFULL")
             && !pairs.Any(pair => pair.StartsWith("ROOTCERTIFICATE=", StringComparison.Ordinal));
-        return mayHaveRoots || IsMultiplexed(connection) ? null : base.CopyWithoutPool(connection);
+        if (mayHaveRoots || IsMultiplexed(connection)) return null;
+
+        // The connection string no longer shows which of several hosts the application has asked for.
+        bool hasSeveralHosts = pairs.Any(pair => pair.Split('=') is ["HOST" or "SERVER", var hosts] && hosts.Contains(','));
+        return await CloneWithoutPoolAsync(connection, hasSeveralHosts ? ";Target Session Attributes=primary" : "");
     }
 
     public override bool MayBeBehindPooler(FenceRow row) => PostgresPooler.MayServe(row);

@@ -51,6 +51,8 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         if (unread > 0) details.Add($"{unread} have not been read yet");
         if (jobs.Count(job => job.Visit is { WaitsForLostLease: true }) is > 0 and int waiting)
             details.Add($"{waiting} wait for up to one lease, because the backend lacks their leases and may have lost them");
+        if (dispatcher.HeldBack is > 0 and int held)
+            details.Add($"{held} retries after a crash take turns, because a last attempt or a repeated crash runs alone");
         if (dispatcher.HasWaiting) details.Add($"further jobs wait, because of {nameof(JobSetOptions.MaxConcurrentRuns)}");
         return new WorkloadStatus([.. ProblemsOfSet(), .. ofJobs, .. ofSources])
         {

@@ -31,7 +31,7 @@ internal sealed class BacklogWatch(JobDispatcher dispatcher)
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
-            string problem = $"the fence cannot be read, so a takeover may wait for a free slot: {OneLine.Of(exception.Message)}";
+            string problem = $"the fence cannot be read, so a takeover may wait for a free slot: {Reason.ForHealth(exception)}";
             Set.Health.Problems.Raise(new(ElectionProblem.WorkFailing, problem), Set.Options.LeaseDuration + (3 * Interval));
         }
 

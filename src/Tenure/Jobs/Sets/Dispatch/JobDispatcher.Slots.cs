@@ -21,11 +21,12 @@ internal sealed partial class JobDispatcher
         }
     }
 
-    public bool HasFreeSlot
+    /// <summary>How many jobs wait for the end of other <see cref="CrashRetries"/>.</summary>
+    public int HeldBack
     {
         get
         {
-            lock (_gate) return _queue.HasFreeSlot;
+            lock (_gate) return _queue.HeldBack;
         }
     }
 

@@ -21,8 +21,8 @@ internal sealed record JobKnowledge
     /// <summary>Null unless the wait for a lost lease has begun, and no run can have started since.</summary>
     public LossWait? LossWait { get; init; }
 
-    /// <summary>Whether the store has lost the record during a run, and nobody has raised the fences since.</summary>
-    public bool HasLostRun { get; init; }
+    /// <summary>Whether a run that this replica has seen may have left locks, and nobody has raised the fences since.</summary>
+    public bool NeedsRaise { get; init; }
 
     /// <summary>A run whose result may not be stored yet.</summary>
     public RunState? LastEnded { get; init; }
@@ -46,13 +46,21 @@ internal sealed record JobKnowledge
 
         int needed = state.Runs.TakeWhile(run => run.IsRerun || run.Status != RunStatus.Succeeded).Count() + 1;
         if (needed < state.Runs.Count) state = state with { Runs = [.. state.Runs.Take(needed)] };
-        bool hasLostRun = state.Token == 0 && (HasLostRun || State?.Last is { Status: RunStatus.Running });
-        return this with { State = state, AsOf = now, Rules = Rules?.After(state, now), HasLostRun = hasLostRun };
+        bool needsRaise = (NeedsRaise && state.Token == State!.Token) || MayHaveLeftLocks(state);
+        return this with { State = state, AsOf = now, Rules = Rules?.After(state, now), NeedsRaise = needsRaise };
+    }
+
+    /// <summary>The store has lost the run, or it has failed on another replica, which may no longer reach the database.</summary>
+    private bool MayHaveLeftLocks(ScheduleState next)
+    {
+        if (State?.Last is not { Status: RunStatus.Running } run) return false;
+        bool hasFailed = next.Token == State.Token && next.Last is { Status: RunStatus.Failed or RunStatus.Interrupted };
+        return next.Token == 0 || (hasFailed && run.Runner != Rules?.Runner);
     }
 }
 
 /// <summary>
-/// When a replica has seen that a job's lease may be lost. A leader claims the record before it runs the job, and a store that loses
+/// When a replica has found a job's lease lost. A leader claims the record before it runs the job, and a store that loses
 /// the record has another version of it afterwards. So the wait continues across visits for as long as the claim is the same.
 /// </summary>
 /// <param name="Claim">The record's token, or its version if nobody has led the job.</param>

@@ -62,6 +62,24 @@ internal sealed partial class JobVisit
         return _record.NeedsLease && _mayLead;
     }
 
+    /// <summary>Nobody leads a dropped job again, so the locks of its last run would stay if that replica failed.</summary>
+    private async Task FenceLastRunAsync(CancellationToken stopping)
+    {
+        StandBy();
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping, _yielding.Token);
+        try
+        {
+            await using Leadership leadership = await _record.Candidate.CampaignAsync(over.Token);
+            leadership.Admit(new TokenOrigin(dispatcher.Set.Name, LeadsPerRun: true));
+            await TimedRaise.RaiseAsync(dispatcher.Site.Fences, leadership.Token, Runtime, over.Token);
+        }
+        catch (OperationCanceledException) when (_yielding.IsCancellationRequested)
+        {
+            // The job has returned.
+            _isUnfinished = true;
+        }
+    }
+
     private void StandBy()
     {
         _slot.Release();

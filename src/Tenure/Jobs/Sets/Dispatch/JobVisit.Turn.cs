@@ -37,7 +37,7 @@ internal sealed partial class JobVisit : IScheduleOwner
         _record.Observe(state);
 
         // The fences have been raised by now.
-        if (_record.Known.HasLostRun) _record.Known = _record.Known with { HasLostRun = false };
+        if (_record.Known.NeedsRaise) _record.Known = _record.Known with { NeedsRaise = false };
         bool isRunning = state.Last is { Status: RunStatus.Running };
         _slot.HasServedRun |= isRunning && state.Token == leadership.Token.Number;
         bool mustMakeRoom = dispatcher.HasWaiting || _slot.IsForCrashRetry || Runtime.Time.GetElapsedTime(_turnBegan) > MaxTurn;

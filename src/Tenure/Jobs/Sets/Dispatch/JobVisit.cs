@@ -32,9 +32,6 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
 
     private bool IsHeldBack => !dispatcher.Admits(NextRetry);
 
-    /// <summary>A read does so only if another replica may be at work, and no visit with a slot would find that soon.</summary>
-    private bool ReadsLease => _mayLead ? !IsHeldBack : _record.HasOpenRun || !dispatcher.HasFreeSlot;
-
     private CrashRetry NextRetry =>
         _record.Known is { State: { } state, Rules: { } rules }
             ? CrashRetries.KindOf(rules.Plan, state, dispatcher.Now)
@@ -59,7 +56,10 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
         {
             using RecordSync opened = _record;
             await _record.OpenAsync(stopping);
-            if (_record.NeedsLease && ReadsLease) failure = await TakeTurnAsync(stopping);
+            if (_record.HasLeftDuringRun) await FenceLastRunAsync(stopping);
+
+            // A read looks at the lease too, because no slot may become free for the visit that would stand by.
+            if (_record.NeedsLease && !(_mayLead && IsHeldBack)) failure = await TakeTurnAsync(stopping);
 
             // A read does not show that a campaign or a fence works again.
             bool stillWaits = _record.NeedsLease && !_mayLead;

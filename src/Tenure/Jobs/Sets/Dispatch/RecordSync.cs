@@ -26,10 +26,13 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     public Versioned<ScheduleState?>? LastRead { get; private set; }
 
     public bool NeedsLease =>
-        Known is { State: { } state, Rules: { } rules } known && (known.HasLostRun || rules.NeedsLease(state, dispatcher.Now));
+        Known is { State: { } state, Rules: { } rules } known && (known.NeedsRaise || rules.NeedsLease(state, dispatcher.Now));
 
-    /// <summary>Whether a run has no result, so that its replica may still have locks.</summary>
-    public bool HasOpenRun => Known is { HasLostRun: true } or { State.Last.Status: RunStatus.Running };
+    /// <summary>Whether the replica of the last run may still have locks.</summary>
+    public bool HasOpenRun => Known is { NeedsRaise: true } or { State.Last.Status: RunStatus.Running };
+
+    /// <summary>Whether the job was dropped while another replica runs it.</summary>
+    public bool HasLeftDuringRun { get; private set; }
 
     private bool HasSource => _definition.ScheduleName is not null;
 
@@ -68,6 +71,12 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
 
         if (!ReferenceEquals(Known.RulesFor, _definition)) CreateRules();
         await CorrectAsync(seen, isStandby: false, cancellationToken);
+
+        // The lease of a new or lost record is probably missing, and the wait for it need not begin only with the tick.
+        bool isUnclaimed = Known is { State.Token: 0, Rules: not null, LossWait: null };
+        if (!isUnclaimed || Candidate.Backend.Capabilities.MissingLease is not { WaitsIfMissing: true }) return;
+        await Candidate.GetLeaderAsync(cancellationToken);
+        ContinueLossWait();
     }
 
     /// <summary>Reads and corrects the record again.</summary>
@@ -113,7 +122,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     public TimeSpan ContinueLossWait()
     {
         if (Candidate.Backend.Capabilities.MissingLease is not { HasFoundLoss: true } missing) return TimeSpan.Zero;
-        LossWait wait = Known.LossWait ?? BeginLossWait();
+        LossWait wait = Known.LossWait ?? new(ClaimIn(LastRead!), Set.Runtime.Time.GetTimestamp());
         Known = Known with { LossWait = wait };
         return missing.CountLossFrom(wait.Since);
     }
@@ -122,8 +131,6 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
 
     private static (long Token, string? Version) ClaimIn(Versioned<ScheduleState?> seen) =>
         seen.State is { Token: > 0 and long token } ? (token, null) : (0, seen.Version);
-
-    private LossWait BeginLossWait() => new(ClaimIn(LastRead!), Set.Runtime.Time.GetTimestamp());
 
     private Task<Versioned<ScheduleState?>> ReadFirstAsync(string election, CancellationToken cancellationToken)
     {
@@ -166,9 +173,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         if (dispatcher.Find(Candidate.Name) is not null) return;
         ScheduleState? removed = null;
         long removedAt = job.Given.Instant;
-        await _document!.UpdateAsync(
-            seen => removed = seen.State is { IsRemoved: false } state ? state with { IsRemoved = true, RemovedAt = removedAt } : null,
-            cancellationToken);
+        await _document!.UpdateAsync(Remove, cancellationToken);
 
         // If the mark is never stored, the job must stay listed, so that an operator finds its open ticks.
         dispatcher.Catalog.SetListed(Candidate.Name, isListed: false);
@@ -180,6 +185,12 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
             removed ??= ended;
         if (removed is not null && FailedTicks.UndoneAtRemoval(removed, removedAt) is [var oldest, ..] undone)
             Set.Context.Log.TicksAbandoned(Set.Name, job.Name, undone.Length, RunText.Instant(oldest));
+
+        ScheduleState? Remove(Versioned<ScheduleState?> seen)
+        {
+            HasLeftDuringRun = seen.State?.Last is { Status: RunStatus.Running } open && !IsOwn(open);
+            return removed = seen.State is { IsRemoved: false } state ? state with { IsRemoved = true, RemovedAt = removedAt } : null;
+        }
     }
 
     private async Task CorrectAsync(Versioned<ScheduleState?> seen, bool isStandby, CancellationToken cancellationToken)
@@ -215,8 +226,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
             if (corrected is not null) return corrected;
         }
 
-        // Any lease that the store has lost with an earlier record was granted before this one was found.
-        if (Known.LossWait?.Claim != ClaimIn(seen)) Known = Known with { LossWait = state.Token == 0 ? BeginLossWait() : null };
+        if (Known.LossWait is { } wait && wait.Claim != ClaimIn(seen)) Known = Known with { LossWait = null };
         if (Known.Rules is { } own) Report(own.Plan, state);
         Observe(state);
         return Known.Rules?.Correct(state, isStandby, dispatcher.Now);
