@@ -82,7 +82,8 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
             .ShouldBeEmpty("A former leader has written after its successor.");
     }
 
-    private static bool HasLogged(Replica replica, string text) => replica.Log.Any(line => line.Contains(text, StringComparison.Ordinal));
+    private static bool HasLogged(Replica replica, params string[] parts) =>
+        replica.Log.Any(line => parts.All(part => line.Contains(part, StringComparison.Ordinal)));
 
     private static bool Holds(Replica replica) => replica.Log.Contains(Clerk.Hold);
 
@@ -114,7 +115,8 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
     private async Task UntilSteadyAsync()
     {
         string waiting = row.Work switch { Work.Steps => "[563]", Work.PlainCampaign => PlainCampaign.StandsBy, _ => "[23]" };
-        if (!row.HasTenants) await UntilAsync("a replica stands by", _ => _replicas.Any(replica => HasLogged(replica, waiting)));
+        if (!row.HasTenants)
+            await UntilAsync("a standby", _ => HasLogged(_replicas[0], waiting, "'b'") || HasLogged(_replicas[1], waiting, "'a'"));
         if (row.Work == Work.Steps) return;
         await UntilAsync("all work runs", entries =>
         {

@@ -5,7 +5,7 @@ namespace Tenure.Hosting.Tests.Resumption;
 /// <summary>Leader work without Tenure's hosting, as <c>tenure run</c> does it.</summary>
 internal sealed class PlainCampaign(ReplicaSettings settings, Clerk clerk, IServiceProvider services) : BackgroundService
 {
-    public const string StandsBy = "This candidate stands by.";
+    public const string StandsBy = "This candidate waits for";
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -27,7 +27,8 @@ internal sealed class PlainCampaign(ReplicaSettings settings, Clerk clerk, IServ
 
     private async Task ReportAsync(LeaderElection election, CancellationToken stopping)
     {
-        await election.ObserveAsync(stopping).FirstAsync(leader => leader is not null && leader.CandidateId != settings.Id, stopping);
-        Console.WriteLine(StandsBy);
+        LeaderInfo? other =
+            await election.ObserveAsync(stopping).FirstAsync(leader => leader is not null && leader.CandidateId != settings.Id, stopping);
+        Console.WriteLine($"{StandsBy} '{other!.CandidateId}'.");
     }
 }

@@ -95,7 +95,7 @@ public sealed class ResumptionDrillTests(ITestOutputHelper output)
         catch (Exception exception) when (exception is not SkipException)
         {
             error = $"{row}: {exception.Message}\n{drill.Logs}";
-            lackedCpu = exception is TimeoutException && !double.IsInfinity(drill.Time) && IsOverloaded();
+            lackedCpu = exception is TimeoutException && IsOverloaded();
         }
 
         string verdict = error is null ? "" : lackedCpu ? "  FAILED on an overloaded machine" : "  FAILED";
