@@ -16,7 +16,7 @@ public sealed class LateWatchTests
 
     /// <summary>The library's client has no lease and sends no request here, as in a process that only observes.</summary>
     [SkippableFact]
-    public async Task A_follower_that_lags_ends_the_watches_of_the_library_and_no_others()
+    public async Task A_follower_that_lags_ends_only_the_watches_of_a_client_that_knows_another_member()
     {
         await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(Members: 3, ElectionMs: 3000));
         ClusterMember leader = await cluster.LeaderAsync(), far = cluster.Members.First(member => member != leader);
@@ -32,20 +32,22 @@ public sealed class LateWatchTests
         await using IAsyncEnumerator<WatchResponse> own =
             library.Client.WatchAsync(new() { Key = Key }, deadline.Token).GetAsyncEnumerator();
         await own.MoveNextAsync();
-        using NetworkChannel channel = new(new Uri(far.ClientUrl), Eventually.Deadline);
-        await using IEtcdWatch other = channel.Watch(new WatchCreateRequest { Key = Key });
-        await other.ReadAsync(deadline.Token);
+        using EtcdCluster alone = new(new EtcdOptions { Endpoints = { far.ClientUrl }, DiscoverMembers = false });
+        await using IAsyncEnumerator<WatchResponse> other =
+            alone.Client.WatchAsync(new() { Key = Key }, deadline.Token).GetAsyncEnumerator();
+        await other.MoveNextAsync();
 
         link.IsNarrow = true;
         PutRequest put = new() { Key = Key, Value = ByteString.CopyFrom(new byte[1 << 20]) };
         (await leader.Grpc.CallAsync(EtcdMethods.Put, put.ToByteArray())).IsOk.ShouldBeTrue();
 
         (await Should.ThrowAsync<EtcdException>(own.MoveNextAsync().AsTask())).Status.ShouldBe(EtcdErrors.MemberLags);
-        using NetworkChannel later = new(new Uri(far.ClientUrl), Eventually.Deadline) { RefusesLag = true };
+        using NetworkChannel later = new(new Uri(far.ClientUrl), Eventually.Deadline) { RefusesLag = () => true };
         await using IEtcdWatch refused = later.Watch(new WatchCreateRequest { Key = Key });
         (await Should.ThrowAsync<EtcdException>(refused.ReadAsync(deadline.Token))).Status.ShouldBe(EtcdErrors.MemberLags);
 
         link.IsNarrow = false;
-        (await other.ReadAsync(deadline.Token)).ShouldNotBeNull().Events.ShouldHaveSingleItem();
+        await other.MoveNextAsync();
+        other.Current.Events.ShouldHaveSingleItem();
     }
 }

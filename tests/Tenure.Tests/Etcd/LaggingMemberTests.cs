@@ -73,21 +73,6 @@ public sealed class LaggingMemberTests
         (left.WasReset, other.WasReset).ShouldBe((true, false));
     }
 
-    [Fact]
-    public async Task A_watch_that_a_member_ends_for_its_lag_fails_only_if_there_is_another_member()
-    {
-        foreach (StandInChannel member in _members) member.WatchError = EtcdErrors.MemberLags;
-        using EtcdClient withBoth = Connect(_members), withOne = Connect(_members[0]);
-        await Should.ThrowAsync<EtcdException>(WatchAsync(withBoth).WaitAsync(Eventually.Deadline));
-
-        Task<IAsyncEnumerator<WatchResponse>> waiting = WatchAsync(withOne);
-        _members[0].WatchError = null;
-        _time.Advance(Backoff.DefaultMaxPause);
-
-        await using IAsyncEnumerator<WatchResponse> watch = await waiting.WaitAsync(Eventually.Deadline);
-        watch.Current.Created.ShouldBeTrue();
-    }
-
     private static Task<(long, bool)> RenewAsync(EtcdClient client) =>
         client.KeepAliveAsync(1, ByteString.Empty, default).WaitAsync(Eventually.Deadline);
 

@@ -53,8 +53,6 @@ internal sealed class StandInChannel(string endpoint = "http://127.0.0.1:1") : I
     /// <summary>Whether it confirms watches.</summary>
     public bool KeepsWatches { get; init; }
 
-    public GrpcStatus? WatchError { get; set; }
-
     public bool WasReset { get; private set; }
 
     public bool IsDisposed { get; private set; }
@@ -140,8 +138,7 @@ internal sealed class StandInChannel(string endpoint = "http://127.0.0.1:1") : I
         return parser.ParseFrom(response.ToByteArray());
     }
 
-    public IEtcdWatch Watch(WatchCreateRequest request) => new FixedWatch(() =>
-        WatchError is { } error ? throw new EtcdException(error, Name) : KeepsWatches ? new() { Created = true } : Refusal);
+    public IEtcdWatch Watch(WatchCreateRequest request) => new FixedWatch(KeepsWatches ? new() { Created = true } : Refusal);
 
     public void Reset() => WasReset = true;
 
@@ -157,9 +154,9 @@ internal sealed class StandInChannel(string endpoint = "http://127.0.0.1:1") : I
     private static WatchResponse Refusal =>
         new() { WatchId = 1, Created = true, Canceled = true, CancelReason = "etcdserver: permission denied" };
 
-    private sealed class FixedWatch(Func<WatchResponse> respond) : IEtcdWatch
+    private sealed class FixedWatch(WatchResponse response) : IEtcdWatch
     {
-        public Task<WatchResponse?> ReadAsync(CancellationToken cancellationToken) => Task.FromResult<WatchResponse?>(respond());
+        public Task<WatchResponse?> ReadAsync(CancellationToken cancellationToken) => Task.FromResult<WatchResponse?>(response);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

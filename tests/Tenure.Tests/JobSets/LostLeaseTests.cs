@@ -138,6 +138,9 @@ public sealed class LostLeaseTests : IAsyncLifetime
         _raised.Clear();
 
         await FlushAsync();
+        int reads = 0;
+        _records["bill:0"].BeforeRead = () => Task.FromResult(Interlocked.Increment(ref reads));
+        await PassUntilAsync("the host has found the lease missing", () => Volatile.Read(ref reads) > 1 || Waiting == 1);
         _clock.Advance(Lease * 1.1);
 
         await PassUntilAsync("the fence is raised", () => _raised.Any(token => token.Scope == "bill:0"));
@@ -207,7 +210,7 @@ public sealed class LostLeaseTests : IAsyncLifetime
         long flushed = _clock.GetTimestamp();
         foreach (StandInRecord record in _records.Values) record.Text = null;
         await PassUntilAsync("the records exist again", () =>
-            Dispatcher.GetJobs().All(job => job.State!.Token == 0 && job.Known.LossWait?.Since >= flushed));
+            Dispatcher.GetJobs().All(job => job.State!.Token == 0 && (job.Known.LossWait?.Since >= flushed || job.Known.NeedsRaise)));
     }
 
     private async Task StartAfterFirstTicksAsync()
@@ -223,7 +226,8 @@ public sealed class LostLeaseTests : IAsyncLifetime
                     (_, tick, _, lost) => Task.Run(() => _started.Enqueue(tick.Job), lost));
         });
         await _host.StartAsync();
-        await SetReplicas.HealthAsync(_host, health => health.Data["jobs"] is > 0 && health.Data["unread"] is 0);
+        await PassUntilAsync("the first wait has begun", () =>
+            Dispatcher.GetJobs().Count(job => job.Known.LossWait is not null) == Tenants);
         _clock.SetUtcNow(NextTick);
         await PassUntilAsync(
             "each tenant has run",

@@ -57,10 +57,15 @@ internal sealed class EtcdClient : IDisposable
         EtcdCredentials? credentials = options.UserName is { } user
             ? new EtcdCredentials(user, options.Password ?? "", options.Latest is { } latest ? () => runtime.RunBlocking(latest) : null)
             : null;
-        return new EtcdClient(
+        EtcdClient? client = null;
+        return client = new EtcdClient(
             options.Endpoints.Select(Named), options.AttemptTimeout, runtime, logger, options.DiscoverMembers ? OpenDiscovered : null);
 
-        NetworkChannel Reach(Uri endpoint) => new(endpoint, options.AttemptTimeout, tls?.Current, credentials, tls) { RefusesLag = true };
+        // A watch that ends is followed by reads. At the only member they would time out, and drop the connection of the renewals.
+        NetworkChannel Reach(Uri endpoint) => new(endpoint, options.AttemptTimeout, tls?.Current, credentials, tls)
+        {
+            RefusesLag = () => client?._members.All.Count > 1,
+        };
 
         NetworkChannel Named(string text) => options.TryReach(text, out Uri? endpoint)
             ? Reach(endpoint!)
@@ -161,29 +166,22 @@ internal sealed class EtcdClient : IDisposable
     /// Watches through one member, from the moment when the member confirms the watch. It always ends with an
     /// exception, even if the member ended the watch. The next watch uses another member.
     /// </summary>
-    /// <remarks>
-    /// If the only member lags, the watch is requested until it is confirmed again, and the caller must then read what it has
-    /// missed. An exception would make it read at once, and each timeout would drop the connection that the renewals use.
-    /// </remarks>
     public async IAsyncEnumerable<WatchResponse> WatchAsync(
         WatchCreateRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        for (Backoff backoff = new(_runtime); ; await backoff.PauseAsync(cancellationToken))
+        IEtcdChannel channel = _members.Current;
+        await using IEtcdWatch watch = channel.Watch(request);
+        _watches[watch] = channel;
+        try
         {
-            IEtcdChannel member = _members.Current;
-            await using IEtcdWatch open = member.Watch(request);
-            _watches[open] = member;
-            try
-            {
-                while (await ReadAsync(open, member) is { } response) yield return response;
-            }
-            finally
-            {
-                _watches.TryRemove(open, out _);
-            }
+            while (true) yield return await ReadAsync();
+        }
+        finally
+        {
+            _watches.TryRemove(watch, out _);
         }
 
-        async Task<WatchResponse?> ReadAsync(IEtcdWatch watch, IEtcdChannel channel)
+        async Task<WatchResponse> ReadAsync()
         {
             try
             {
@@ -193,10 +191,6 @@ internal sealed class EtcdClient : IDisposable
                     : throw new EtcdException(
                         new GrpcStatus(GrpcStatusCode.Aborted, $"the watch was cancelled: {response?.CancelReason}".TrimEnd(':', ' ')),
                         channel.Name);
-            }
-            catch (EtcdException exception) when (exception.Status == EtcdErrors.MemberLags && _members.All.Count == 1)
-            {
-                return null;
             }
             catch (EtcdException exception)
             {

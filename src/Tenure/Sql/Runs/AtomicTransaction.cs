@@ -269,7 +269,9 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         {
             await Row.ExecuteAsync(statement, Transaction);
         }
-        catch (Exception exception) when (exception is DbException or InvalidOperationException)
+        // A session that a takeover has ended is not the job's fault.
+        catch (Exception exception) when (
+            exception is DbException or InvalidOperationException && Row.Connection.State == ConnectionState.Open)
         {
             throw Refuse(
                 "go on after a caught error has aborted its transaction, or a procedure has ended it", isFinal: false, exception);

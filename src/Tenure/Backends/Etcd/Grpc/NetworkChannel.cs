@@ -38,15 +38,15 @@ internal sealed class NetworkChannel : IEtcdChannel
         _connect = before => new Connection(endpoint, Name, connectTimeout + ConnectAllowance.Extra, Security, before);
         _connection = _connect(null);
         // A watch always follows a read, so the token is either in use or new.
-        _watches = new SharedWatches(() => new WatchCall(Volatile.Read(ref _connection), _credentials?.Token, RefusesLag));
+        _watches = new SharedWatches(() => new WatchCall(Volatile.Read(ref _connection), _credentials?.Token, RefusesLag()));
     }
 
     public Uri Endpoint { get; }
 
     public string Name { get; }
 
-    /// <summary>Whether the member shall end the watches when it lags. Set it only if their readers then try another member.</summary>
-    public bool RefusesLag { get; init; }
+    /// <summary>Whether the member shall end the watches when it lags. It is asked when their shared call begins.</summary>
+    public Func<bool> RefusesLag { get; init; } = () => false;
 
     private SslClientAuthenticationOptions? Security => _tls?.Current ?? _security;
 
