@@ -117,7 +117,13 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
         if (found.IsPaused != corrected.IsPaused) _log.PauseRestored(_job, corrected.IsPaused ? "paused" : "resumed");
     }
 
-    public static string OutlookAfterLoss(ScheduleState remembered) => remembered.IsPaused ? "remains paused" : "counts its ticks from now";
+    public static string OutlookAfterLoss(ScheduleState remembered) => remembered switch
+    {
+        { IsPaused: true } => "remains paused",
+        { Last.Status: RunStatus.Running } or { RetryAt: not null } =>
+            "counts its ticks from now, and lists its unfinished tick as failed instead of retrying it",
+        _ => "counts its ticks from now",
+    };
 
     /// <summary>Reports work that was given up, for as long as it runs.</summary>
     public async Task ReportHungAsync(RunState run, Task work, ElectionHealth health)

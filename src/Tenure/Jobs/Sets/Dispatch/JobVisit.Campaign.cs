@@ -40,7 +40,7 @@ internal sealed partial class JobVisit
     {
         if (await _record.Candidate.GetLeaderAsync(over) is { } leader)
         {
-            StandBy();
+            BecomeStandby();
             long now = dispatcher.Now;
             long untilDue = Math.Clamp((Known.Rules!.DueAt(Known.State!, now) ?? now) - now, 0, OnDemandRules.LeadTime);
             Task shortRun = Runtime.DelayAsync(TimeSpan.FromMilliseconds(untilDue) + ShortRun, over);
@@ -52,20 +52,20 @@ internal sealed partial class JobVisit
         if (_record.ContinueLossWait() is var wait && wait > TimeSpan.Zero)
         {
             // A store usually loses all leases at once, so this takes neither a slot nor requests. The next visit checks the claim.
-            StandBy();
+            BecomeStandby();
             WaitsForLostLease = _isUnfinished = true;
             await Runtime.DelayAsync(wait.RoundUpToMilliseconds(), over);
             return false;
         }
 
-        if (IsStandby && _record.HasOpenRun) StandBy();
+        if (IsStandby && _record.HasOpenRun) BecomeStandby();
         return _record.NeedsLease && _mayLead;
     }
 
     /// <summary>Nobody leads a dropped job again, so the locks of its last run would stay if that replica failed.</summary>
     private async Task FenceLastRunAsync(CancellationToken stopping)
     {
-        StandBy();
+        BecomeStandby();
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping, _yielding.Token);
         try
         {
@@ -80,7 +80,7 @@ internal sealed partial class JobVisit
         }
     }
 
-    private void StandBy()
+    private void BecomeStandby()
     {
         _slot.Release();
         if (!_mayLead) dispatcher.OnStandby(job.Name);
