@@ -29,6 +29,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
     AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)) AS listed WHERE id = 53;
 KILL IF(/*! @tenure_listed */ > 0 AND 53 IN (IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), 256), 40), '.', 53))), 53, 0)
 
+-- MySqlFenceTable EndLost
+DO 0; KILL IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', @lost)) = @lost, @lost, 0)
+
 -- MySqlFenceTable Grant
 GRANT SELECT, INSERT, UPDATE ON the_name TO the_user
 
@@ -56,17 +59,20 @@ SELECT token FROM the_name WHERE token IS NOT NULL
 
 -- MySqlFenceTable Lock
 SELECT format, number, token, 0,
-    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
+    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
+    CONNECTION_ID()
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE
 
 -- MySqlFenceTable LockOwned
 SELECT format, number, token, 0,
-    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
+    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
+    CONNECTION_ID()
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'); SAVEPOINT tenure_fence
 
 -- MySqlFenceTable MarkSession
 SELECT format, number, token, 0,
-    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
+    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
+    CONNECTION_ID()
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE
 
 -- MySqlFenceTable Name
@@ -676,6 +682,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
     AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)) AS listed WHERE id = 53;
 KILL IF(/*! @tenure_listed */ > 0 AND 53 IN (IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), 256), 40), '.', 53)), IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), '#condition'), 256), 40), '.', 53))), 53, 0)
 
+-- MySqlPartitionFenceTable EndLost
+DO 0; KILL IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', @lost)) = @lost, @lost, 0)
+
 -- MySqlPartitionFenceTable Grant
 GRANT SELECT, INSERT, UPDATE ON the_name TO the_user
 
@@ -705,7 +714,8 @@ SELECT token FROM the_name WHERE token IS NOT NULL
 
 -- MySqlPartitionFenceTable Lock
 SELECT format, number, token, 0,
-    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
+    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
+    CONNECTION_ID()
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
     /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope,
@@ -713,7 +723,8 @@ SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 2
 
 -- MySqlPartitionFenceTable LockOwned
 SELECT format, number, token, 0,
-    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
+    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
+    CONNECTION_ID()
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
     /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope,
@@ -721,7 +732,8 @@ SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 2
 
 -- MySqlPartitionFenceTable MarkSession
 SELECT format, number, token, 0,
-    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
+    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
+    CONNECTION_ID()
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
     /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope,
@@ -911,6 +923,9 @@ DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @l
 
 -- MySqlPositionTables UndoAppend
 ROLLBACK TO SAVEPOINT tenure_log; RELEASE SAVEPOINT tenure_log
+
+-- MySqlProvider (literal)
+(SELECT COALESCE(DATABASE(), ''))
 
 -- MySqlProvider (literal)
 SELECT routine_name FROM information_schema.routines

@@ -235,6 +235,13 @@ WHERE fence.scope = @scope AND fence.number <= @number AND holder.pid <> pg_back
         AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))))
 GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::integer::oid))
 
+-- PostgresFenceTable EndLost
+SELECT set_config('role', 'none', true);
+SELECT pg_terminate_backend(holder.pid) FROM pg_locks AS holder
+WHERE holder.locktype = 'advisory' AND holder.objsubid = 1 AND (((holder.classid::bigint << 32) | holder.objid::bigint) # hashtextextended(@scope, 0)) >> 24 IN (0, -1) AND holder.pid IN (
+    SELECT pid FROM pg_stat_activity
+    WHERE backend_xid::text = (@lost % 4294967296)::text AND wait_event IS DISTINCT FROM 'SyncRep')
+
 -- PostgresFenceTable Grant
 GRANT SELECT, INSERT, UPDATE ON the_name TO the_user
 
@@ -270,10 +277,10 @@ SELECT scope, number FROM the_name
 SELECT token FROM the_name WHERE token IS NOT NULL
 
 -- PostgresFenceTable Lock
-SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true))FROM the_name WHERE scope=@scope FOR SHARE
+SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true)),txid_current()FROM the_name WHERE scope=@scope FOR SHARE
 
 -- PostgresFenceTable LockOwned
-SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true))FROM the_name WHERE scope=@scope FOR SHARE
+SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true)),txid_current()FROM the_name WHERE scope=@scope FOR SHARE
 
 -- PostgresFenceTable MarkSession
 SELECT format, number, token, num_nulls(CASE WHEN number <= @number THEN pg_advisory_lock_shared(hashtext(fence.tableoid || '.' || fence.scope), (@number % 2147483647)::integer) END)
@@ -678,6 +685,9 @@ ROLLBACK;BEGIN ISOLATION LEVEL
 -- PostgresProvider (literal)
 SELECT CAST(proname AS text) FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language ON pg_language.oid = prolang
 WHERE provolatile = 'v' AND pronamespace <> CAST('pg_catalog' AS regnamespace) AND lanname NOT IN ('c', 'internal')
+
+-- PostgresProvider (literal)
+SELECT concat_ws(' ', current_database(), current_user, current_setting('search_path'))
 
 -- PostgresProvider (literal)
 SELECT current_setting('transaction_isolation') <> '
