@@ -4,7 +4,6 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
-using Tenure.Tests.Hosting;
 using static Tenure.Tests.JobSets.SetReplicas;
 
 namespace Tenure.Tests.JobSets;
