@@ -35,8 +35,10 @@ internal sealed class ScheduleSimulation
     private ScheduleSimulation(ulong seed, Action<string>? story)
     {
         _random = RandomStream.Of(seed, "schedule");
-        _world = new RecordWorld(seed, ScheduleScenario.DrawStore(_random).SometimesWithFastTakeover(seed), story);
+        RecordScenario store = ScheduleScenario.DrawStore(_random).SometimesWithFastTakeover(seed);
         _job = ScheduleScenario.Draw(_random);
+        if (TakeoverChecker.IsFocusOf(seed)) (store, _job) = TakeoverChecker.Focus(store, _job);
+        _world = new RecordWorld(seed, store, story);
         _world.Narrate(_job.ToString());
         _checker = new ScheduleChecker(_world, _job) { Started = Ambush };
         _fleet = new(_world, _random, (name, clock) => Add(CreateReplica(name, Skew(clock))));

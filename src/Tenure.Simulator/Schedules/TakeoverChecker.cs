@@ -21,6 +21,24 @@ internal sealed class TakeoverChecker(RecordWorld world, ScheduleChecker checker
     public static bool AppliesTo(ScheduleScenario job, ulong seed) =>
         job is { Cadence: not null, MaxSkew.Ticks: 0, HasMoved: false } && ScheduleScenario.LossOf(seed) == DataLoss.None;
 
+    /// <summary>By chance, few runs would meet these conditions with full slots. None of these seeds loses data.</summary>
+    public static bool IsFocusOf(ulong seed) => seed % 21 == 12;
+
+    /// <summary>Makes runners fail often in an overloaded set, on a store that works.</summary>
+    public static (RecordScenario Store, ScheduleScenario Job) Focus(RecordScenario store, ScheduleScenario job) => (
+        store with { FaultPermille = 0, Unrest = TimeSpan.FromSeconds(110) },
+        job with
+        {
+            Cadence = job.Cadence ?? Cadence.All[0],
+            MaxSkew = TimeSpan.Zero,
+            HasMoved = false,
+            IsDeploying = false,
+            OnDemandPermille = 1000,
+            OtherJobs = 3,
+            Slots = 1,
+            AmbushPermille = 400,
+        });
+
     public void OnFault(ScheduleCandidate victim) => _faults.Add((world.Scheduler.Now, victim));
 
     public void OnLeaseChanged()
