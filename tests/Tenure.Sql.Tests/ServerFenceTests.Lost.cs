@@ -153,6 +153,49 @@ public abstract partial class ServerFenceTests<TDatabase>
 
 public sealed partial class PostgresFenceTests
 {
+    [SkippableTheory]
+    [InlineData("a standby as the first host")]
+    [InlineData("an asynchronous password provider")]
+    [InlineData("a role")]
+    [Trait("Category", "All")]
+    public async Task The_connection_beside_a_full_pool_has_the_settings_of_the_pool(string setting)
+    {
+        const string User = PostgresServer.Guarded;
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        await server.AskAsync($"CREATE ROLE owner; CREATE ROLE {User} LOGIN PASSWORD 'secret' IN ROLE owner; CREATE TABLE stock (n int)");
+        await server.AskAsync("GRANT ALL ON SCHEMA public TO owner; GRANT ALL ON stock TO owner");
+        await using PostgresServer? standby = setting == "a standby as the first host" ? await server.StartStandbyAsync() : null;
+        NpgsqlDataSourceBuilder builder = new($"{server.ConnectionStringOf(User, "secret")};Maximum Pool Size=2");
+        if (standby is not null) builder.ConnectionStringBuilder.Host = $"127.0.0.1:{standby.Port},127.0.0.1:{server.Port}";
+        if (setting == "a role") builder.ConnectionStringBuilder.Options = "-c role=owner";
+        if (setting == "an asynchronous password provider")
+        {
+            builder.ConnectionStringBuilder.Password = null;
+            builder.UsePasswordProvider(_ => throw new NotSupportedException(), (_, _) => new("secret"));
+        }
+
+        await using NpgsqlDataSource all = builder.Build();
+        NpgsqlDataSource pool = (all as NpgsqlMultiHostDataSource)?.WithTargetSession(TargetSessionAttributes.Primary) ?? all;
+        SqlFence fence = new(Scope);
+        await using DbConnection failed = await pool.OpenConnectionAsync();
+        await fence.ProvisionAsync(failed);
+        DataSourceFence host = new(new SqlFence(Scope), pool);
+        await host.GetStatusAsync();
+        await fence.BeginTransactionAsync(failed, Token(1));
+        await failed.ExecuteAsync("LOCK TABLE stock");
+        Task<int> request = WaitForLockAsync(await pool.OpenConnectionAsync());
+
+        await host.RaiseAsync(Token(2));
+
+        (await request).ShouldBe(1);
+        await Should.ThrowAsync<DbException>(() => failed.ExecuteAsync("SELECT 1"));
+
+        static async Task<int> WaitForLockAsync(DbConnection connection)
+        {
+            await using (connection) return await connection.ExecuteAsync("INSERT INTO stock VALUES (1)");
+        }
+    }
+
     [SkippableFact]
     [Trait("Category", "All")]
     public async Task A_takeover_that_waits_for_its_pool_spares_a_leader_of_the_same_name_in_another_schema()

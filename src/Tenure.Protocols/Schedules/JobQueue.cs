@@ -116,7 +116,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
     /// <summary>Begins a visit: for a job that is due, or else a read. Returns null if none can begin.</summary>
     public (string Job, VisitKind Kind)? TakeNext(long now)
     {
-        if (lookahead.IsActive(now) && _agenda.FindLate(now) is { } late)
+        if (lookahead.IsActive(now) && _agenda.FindLate(now) is { } late && !_entries[late].WasAhead)
         {
             if (lookahead.TryBegin(_agenda.FreeSlots)) return Begin(late, VisitKind.Ahead);
         }
@@ -142,6 +142,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         if (!hadSlot) _reads--;
         entry.NeedsRead |= result is VisitResult.Unfinished;
         if (entry.NeedsRead) _unread.Enqueue(job);
+        entry.WasAhead &= result is VisitResult.WaitsForSlot;
         entry.IsFirst = result is VisitResult.WaitsForSlot { FollowsCrash: true } or VisitResult.WaitsForRetries;
         entry.WakeAt = result switch
         {
@@ -200,6 +201,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         Enter(job, entry, kind == VisitKind.Read ? JobPhase.Reading : JobPhase.Campaigning);
         entry.NeedsRead = false;
         entry.LastVisit = ++_visits;
+        entry.WasAhead |= kind == VisitKind.Ahead;
         if (kind == VisitKind.Read) _reads++;
         return (job, kind);
     }
@@ -214,6 +216,9 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         public long? WakeAt { get; set; }
 
         public bool IsFirst { get; set; }
+
+        /// <summary>Whether the lookahead has got it no slot. It then takes its slot first, or it might lose each one.</summary>
+        public bool WasAhead { get; set; }
 
         public long LastVisit { get; set; }
 

@@ -37,6 +37,22 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
     }
 
     [SkippableFact]
+    public async Task A_session_that_the_server_has_ended_is_not_blamed_on_the_job()
+    {
+        await using AtomicHost host = new(Database);
+
+        Exception failure = await Should.ThrowAsync<Exception>(host.RunAsync(async job =>
+        {
+            await job.Shop.AddOrderAsync("before");
+            await Record.ExceptionAsync(() => job.Shop.Database.ExecuteSqlRawAsync("SELECT pg_terminate_backend(pg_backend_pid())"));
+        }));
+
+        failure.Message.ShouldNotContain("register it with AddJob");
+        host.Tester.WouldRetry.ShouldBeTrue();
+        (await Database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
     public async Task An_outbox_with_a_transaction_goes_on_after_a_handlers_write_has_failed()
     {
         await using AtomicHost host = new(Database);

@@ -64,6 +64,22 @@ public sealed class JobQueueTests
         }
     }
 
+    [Fact]
+    public void A_job_that_has_waited_in_vain_gets_the_next_slot()
+    {
+        Plan("overtaken", at: 0);
+        BeginBurst(runs: 20, endedAt: Now, plannedAt: 1);
+        _queue.TakeNext(Now).ShouldBe(("overtaken", VisitKind.Ahead));
+        _lookahead.End();
+        _queue.End("overtaken", new VisitResult.WaitsForSlot(0));
+
+        TakeAll().ShouldBeEmpty();
+        _queue.ReleaseSlot();
+
+        _queue.TakeNext(Now).ShouldBe(("overtaken", VisitKind.WithSlot));
+        TakeAll().ShouldBe(Enumerable.Repeat(VisitKind.Ahead, 20));
+    }
+
     private void BeginBurst(int runs, long endedAt, long plannedAt)
     {
         for (int job = 0; job < 100; job++) Plan($"{job}", plannedAt);
