@@ -14,21 +14,24 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
 
     private static readonly TimeSpan ReminderInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LockPollInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LeasePollInterval = TimeSpan.FromSeconds(1);
 
     private readonly ElectionRuntime _runtime = hosted.Election.Runtime;
+    private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile LeaderInfo? _holder;
     private long _remindedAt;
     private Task _created = Task.CompletedTask;
 
     /// <summary>
-    /// Takes and releases a lease that is missing, while earlier steps have their turns. Each step would otherwise wait for a lost
-    /// holder of its own. The step's own campaign reports errors.
+    /// Takes and releases the lease whenever it is missing, while earlier steps have their turns. Each step would otherwise wait for a
+    /// lost holder of its own. The step's own campaign reports errors.
     /// </summary>
-    public Task CreateLeaseAsync(CancellationToken over) => _created = CreateIfMissingAsync(over);
+    public Task CreateLeaseAsync(CancellationToken over) => _created = CreateUntilReachedAsync(over);
 
     /// <exception cref="StartupStepException">The step has failed, or the wait for it has timed out.</exception>
     public async Task RunAsync()
     {
+        _reached.TrySetResult();
         try
         {
             stopping.ThrowIfCancellationRequested();
@@ -55,9 +58,18 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         }
     }
 
-    private async Task CreateIfMissingAsync(CancellationToken over)
+    private async Task CreateUntilReachedAsync(CancellationToken over)
     {
         if (hosted.Election.Backend.Capabilities.MissingLease is not { WaitsIfMissing: true }) return;
+        while (!_reached.Task.IsCompleted && !over.IsCancellationRequested)
+        {
+            await CreateIfMissingAsync(over).SuppressThrowing();
+            await Task.WhenAny(_reached.Task, _runtime.DelayAsync(LeasePollInterval, over));
+        }
+    }
+
+    private async Task CreateIfMissingAsync(CancellationToken over)
+    {
         using LeaderElection candidate = OpenCandidate(tokensAbove: 0);
         if (await candidate.Backend.Capabilities.ReadLastTokenAsync!(over) > 0) return;
         await using Leadership? released = await candidate.TryCampaignAsync(over);

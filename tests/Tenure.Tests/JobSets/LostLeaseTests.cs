@@ -184,6 +184,42 @@ public sealed class LostLeaseTests : IAsyncLifetime
         _started.ShouldBe(steps);
     }
 
+    [Fact]
+    public async Task Startup_steps_wait_together_after_a_flush_during_the_first()
+    {
+        TaskCompletionSource flushed = new();
+        _host = Build(services => UseStore(services.AddLeaderElection("shop"))
+            .RunAtStartup("migrate", MigrateAsync, waitTimeout: 3 * Lease)
+            .RunAtStartup("roles", (_, _) => Task.CompletedTask, waitTimeout: 3 * Lease)
+            .RunAtStartup("index", (_, _) => Task.CompletedTask, waitTimeout: 3 * Lease));
+        int reads = 0;
+        string[] leases = [.. _host.Services.GetServices<Startup.StartupStep>().Select(step => step.Election)];
+        foreach (string name in leases)
+        {
+            ElectionRecord free = ElectionRecord.Free(name, TokenHistory.NumberOfDate(_clock), Guid.NewGuid());
+            _records[name] = new() { Text = Encoding.UTF8.GetString(free.ToBytes()), BeforeRead = () => CountAsync(name) };
+        }
+
+        Task start = _host.StartAsync();
+        await PassUntilAsync("the first step runs", () => reads > 0 && !_started.IsEmpty);
+        _records[leases[1]].Text = _records[leases[2]].Text = null;
+        int before = reads;
+        flushed.SetResult();
+        await PassUntilAsync("the last lease is watched", () => reads > before + 5);
+        _clock.Advance(Lease * 1.1);
+
+        await PassUntilAsync("the host starts", () => start.IsCompleted);
+        await start;
+
+        Task MigrateAsync(IServiceProvider services, CancellationToken lost)
+        {
+            _started.Enqueue("migrate");
+            return flushed.Task;
+        }
+
+        Task CountAsync(string name) => Task.FromResult(name == leases[2] ? Interlocked.Increment(ref reads) : 0);
+    }
+
     private async Task WaitForAllTenantsAsync()
     {
         await PassUntilAsync("all tenants wait", () => Waiting == Tenants);
