@@ -189,10 +189,10 @@ public sealed class LostLeaseTests : IAsyncLifetime
     {
         TaskCompletionSource flushed = new();
         _host = Build(services => UseStore(services.AddLeaderElection("shop"))
-            .RunAtStartup("migrate", MigrateAsync, waitTimeout: 3 * Lease)
-            .RunAtStartup("roles", (_, _) => Task.CompletedTask, waitTimeout: 3 * Lease)
-            .RunAtStartup("index", (_, _) => Task.CompletedTask, waitTimeout: 3 * Lease));
-        int reads = 0;
+            .RunAtStartup("migrate", MigrateAsync, waitTimeout: 2 * Lease)
+            .RunAtStartup("roles", (_, _) => Task.CompletedTask, waitTimeout: 2 * Lease)
+            .RunAtStartup("index", (_, _) => Task.CompletedTask, waitTimeout: 2 * Lease));
+        ConcurrentDictionary<string, int> reads = [];
         string[] leases = [.. _host.Services.GetServices<Startup.StartupStep>().Select(step => step.Election)];
         foreach (string name in leases)
         {
@@ -201,11 +201,11 @@ public sealed class LostLeaseTests : IAsyncLifetime
         }
 
         Task start = _host.StartAsync();
-        await PassUntilAsync("the first step runs", () => reads > 0 && !_started.IsEmpty);
+        await PassUntilAsync("the first step runs", () => reads.Count == leases.Length && !_started.IsEmpty);
         _records[leases[1]].Text = _records[leases[2]].Text = null;
-        int before = reads;
+        reads.Clear();
         flushed.SetResult();
-        await PassUntilAsync("the last lease is watched", () => reads > before + 5);
+        await PassUntilAsync("the lost leases are watched", () => leases.Skip(1).All(name => reads.GetValueOrDefault(name) > 5));
         _clock.Advance(Lease * 1.1);
 
         await PassUntilAsync("the host starts", () => start.IsCompleted);
@@ -217,7 +217,7 @@ public sealed class LostLeaseTests : IAsyncLifetime
             return flushed.Task;
         }
 
-        Task CountAsync(string name) => Task.FromResult(name == leases[2] ? Interlocked.Increment(ref reads) : 0);
+        Task CountAsync(string name) => Task.FromResult(reads.AddOrUpdate(name, 1, (_, count) => count + 1));
     }
 
     private async Task WaitForAllTenantsAsync()
