@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Dapper;
 
@@ -24,6 +25,29 @@ public abstract partial class MySqlFenceTests<TDatabase>(TDatabase database) : S
 
         await Record.ExceptionAsync(() => AddAsync(former, Scope, open));
         (await CountAsync(next)).ShouldBe(0);
+    }
+
+    /// <summary>At other levels, it rolls back and reads the history without a lock.</summary>
+    [SkippableFact]
+    public async Task A_rerun_at_ReadUncommitted_reads_the_history_in_its_transaction()
+    {
+        SqlFence fence = await ProvisionAsync();
+        await using DbConnection connection = await Database.OpenAsync();
+        await fence.ExecuteOnceAsync(connection, Token(1), TickAt(1), CountOnceAsync);
+        int usual = await CountRollbacksAsync(TickAt(4), IsolationLevel.ReadUncommitted);
+
+        (await CountRollbacksAsync(Rerun(2), IsolationLevel.ReadCommitted)).ShouldBe(usual + 1);
+        (await CountRollbacksAsync(Rerun(3), IsolationLevel.ReadUncommitted)).ShouldBe(usual);
+
+        async Task<int> CountRollbacksAsync(Tick tick, IsolationLevel level)
+        {
+            int before = await ReadAsync();
+            (await fence.ExecuteOnceAsync(connection, Token(1), tick, level, CountOnceAsync)).ShouldBeTrue();
+            return await ReadAsync() - before;
+        }
+
+        async Task<int> ReadAsync() =>
+            int.Parse((await connection.QuerySingleAsync<(string, string Count)>("SHOW SESSION STATUS LIKE 'Com_rollback'")).Count);
     }
 
     /// <summary>Two transactions of one leader wait for each other, so the database takes one of them back.</summary>

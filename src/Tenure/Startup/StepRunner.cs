@@ -72,7 +72,10 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
     {
         using LeaderElection candidate = OpenCandidate(tokensAbove: 0);
         if (await candidate.Backend.Capabilities.ReadLastTokenAsync!(over) > 0) return;
-        await using Leadership? released = await candidate.TryCampaignAsync(over);
+
+        // A backend that has lost data often fails for a while too, and a new candidate would begin the wait again.
+        UnopposedCampaign campaign = new(candidate, retryFor: 2 * candidate.Options.LeaseDuration);
+        await using Leadership? released = (await campaign.RunAsync(over)).Leadership;
     }
 
     /// <summary>Returns null if no lock is needed. It waits by the real clock, because the leases may follow a fake.</summary>

@@ -188,6 +188,7 @@ public sealed class LostLeaseTests : IAsyncLifetime
     public async Task Startup_steps_wait_together_after_a_flush_during_the_first()
     {
         TaskCompletionSource flushed = new();
+        bool areReadsFailing = false;
         _host = Build(services => UseStore(services.AddLeaderElection("shop"))
             .RunAtStartup("migrate", MigrateAsync, waitTimeout: 2 * Lease)
             .RunAtStartup("roles", (_, _) => Task.CompletedTask, waitTimeout: 2 * Lease)
@@ -203,10 +204,16 @@ public sealed class LostLeaseTests : IAsyncLifetime
         Task start = _host.StartAsync();
         await PassUntilAsync("the first step runs", () => reads.Count == leases.Length && !_started.IsEmpty);
         _records[leases[1]].Text = _records[leases[2]].Text = null;
-        reads.Clear();
         flushed.SetResult();
-        await PassUntilAsync("the lost leases are watched", () => leases.Skip(1).All(name => reads.GetValueOrDefault(name) > 5));
-        _clock.Advance(Lease * 1.1);
+        await PassUntilAsync("the first step has ended", () =>
+            ElectionRecord.Parse(Encoding.UTF8.GetBytes(_records[leases[0]].Text!), leases[0], out _)!.Holder is null);
+        foreach (bool fails in (bool[])[false, true])
+        {
+            reads.Clear();
+            areReadsFailing = fails;
+            await PassUntilAsync("the lost leases are watched", () => leases.Skip(1).All(name => reads.GetValueOrDefault(name) > 10));
+            _clock.Advance(Most);
+        }
 
         await PassUntilAsync("the host starts", () => start.IsCompleted);
         await start;
@@ -217,7 +224,9 @@ public sealed class LostLeaseTests : IAsyncLifetime
             return flushed.Task;
         }
 
-        Task CountAsync(string name) => Task.FromResult(reads.AddOrUpdate(name, 1, (_, count) => count + 1));
+        Task CountAsync(string name) => reads.AddOrUpdate(name, 1, (_, count) => count + 1) <= 3 && areReadsFailing
+            ? Task.FromException(new IOException("The backend is restarting."))
+            : Task.CompletedTask;
     }
 
     private async Task WaitForAllTenantsAsync()

@@ -158,7 +158,9 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         if (await LockUnlessSelfBlockedAsync(transaction, cancellationToken) is not { } stored) return Outcome.Conflict;
 
         // A locking read of all rows would also lock the gaps beside them, and delay the first ticks of other jobs until the commit.
-        bool readsHistoryFirst = tick.IsRerun && !_positions.HasJoined && row.Table.Positions.ReadAllAfterLock is not null;
+        // ReadUncommitted locks no gaps, and the drivers leave it on the session, whose read could see half of another claim.
+        bool readsHistoryFirst = tick.IsRerun && !_positions.HasJoined && row.Table.Positions.ReadAllAfterLock is not null
+            && transaction.IsolationLevel != IsolationLevel.ReadUncommitted;
         _needsHistory = readsHistoryFirst && !stored.IsCurrent(_history);
         if (_needsHistory) return Outcome.Conflict;
         _id = TransactionId.After(stored.LastId);
