@@ -217,7 +217,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
 
         public bool IsFirst { get; set; }
 
-        /// <summary>Whether the lookahead has got it no slot. It then takes its slot first, or it might lose each one.</summary>
+        /// <summary>Whether the job was in the lookahead and still waits. If it went ahead again, others could overtake it.</summary>
         public bool WasAhead { get; set; }
 
         public long LastVisit { get; set; }
