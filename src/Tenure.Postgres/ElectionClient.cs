@@ -1,5 +1,6 @@
 using Npgsql;
 using Tenure.Leases;
+using Tenure.Sql;
 
 namespace Tenure.Postgres;
 
@@ -31,7 +32,7 @@ internal sealed class ElectionClient : IDisposable
 
     public TimeSpan AttemptTimeout { get; }
 
-    public AdmissionQueue Admission => _shared.Pool.Admission;
+    public AdmissionQueue Admission => _shared.Admission;
 
     /// <summary>Whether its writes share their commits with those of its siblings, of which thousands can be due at once.</summary>
     public bool BatchesWrites => _context.IsShortLived;
@@ -43,12 +44,11 @@ internal sealed class ElectionClient : IDisposable
     /// <summary>Creates a request that waits for a connection as long as the connection string's <c>Timeout</c> says.</summary>
     public Request NewRequest(
         Statement statement, string[] values, Func<NpgsqlDataReader, object> read, CancellationToken cancellationToken) =>
-        new(statement, values, read)
+        new PostgresRequest(statement, values, read)
         {
             Timeout = AttemptTimeout,
             QueueTimeout = Settings.ConnectTimeout,
-            AwaitsBurst = statement.AwaitsBurst && !_context.IsShortLived,
-            Linger = _context.IsInBurst && statement.IsBatched ? statement.Linger.AtMost(AttemptTimeout / 4) : TimeSpan.Zero,
+            Sender = _context,
             CancellationToken = cancellationToken,
             Closing = _closing.Token,
         };
@@ -73,21 +73,11 @@ internal sealed class ElectionClient : IDisposable
         }
     }
 
-    /// <summary>
-    /// Repeats a request while its result is <see cref="Request.Skipped"/>. A statement that also serves other elections skips a
-    /// locked row, so the wait for the lock happens here.
-    /// </summary>
+    /// <summary>Waits for a locked row: see <see cref="ConnectionPool.RepeatWhileSkippedAsync"/>.</summary>
     public async Task<object?> ExecuteWhenFreeAsync(PostgresTable table, Func<Request> create, CancellationToken cancellationToken)
     {
-        // A test's clock may be paused.
-        ElectionRuntime machine = _shared.Runtime;
-        long start = machine.Time.GetTimestamp();
-        for (Backoff backoff = new(machine); ; await backoff.PauseAsync(cancellationToken))
-        {
-            object? result = await ExecuteAsync(table, create());
-            if (result != Request.Skipped) return result;
-            if (machine.Time.GetElapsedTime(start) >= AttemptTimeout) throw Errors(table).Locked();
-        }
+        object? result = await _shared.Pool.RepeatWhileSkippedAsync(() => ExecuteAsync(table, create()), AttemptTimeout, cancellationToken);
+        return result == Request.Skipped ? throw Errors(table).Locked() : result;
     }
 
     /// <summary>Whether a request failed only because its table is missing, which a write will create.</summary>

@@ -1,3 +1,5 @@
+using Tenure.Sql;
+
 namespace Tenure.Postgres;
 
 /// <summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Npgsql;
 using Tenure.Leases;
+using Tenure.Sql;
 
 namespace Tenure.Postgres;
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using Tenure.Records;
+using Tenure.Sql;
 
 namespace Tenure.Postgres;
 

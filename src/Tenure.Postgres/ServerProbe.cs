@@ -1,4 +1,5 @@
 using Npgsql;
+using Tenure.Sql;
 
 namespace Tenure.Postgres;
 

@@ -1,4 +1,6 @@
 using System.Data.Common;
+using Tenure.Leases;
+using Tenure.Sql;
 
 namespace Tenure.Postgres;
 
@@ -19,10 +21,9 @@ internal sealed class SharedConnections : IDisposable
     private SharedConnections(Key key)
     {
         ApplicationDataSource? application = key.DataSource is null ? null : new ApplicationDataSource(key.DataSource);
-        Pool = new ConnectionPool(
-            new ConnectionFactory(Members().Select(member => member.Statements.Read()), application),
-            ConnectionFactory.LifetimeOf(key.Statements),
-            Runtime);
+        ConnectionFactory factory = new(Members().Select(member => member.Statements.Read()), application);
+        Pool = new ConnectionPool(new PostgresConnector(factory, ConnectionFactory.LifetimeOf(key.Statements)), Runtime);
+        Admission = new AdmissionQueue(Runtime.Time);
         Listener = new NotificationListener(
             new ConnectionFactory(
                 Members().Select(member => member.Listener.Read()),
@@ -36,6 +37,9 @@ internal sealed class SharedConnections : IDisposable
     public ElectionRuntime Runtime { get; } = ElectionRuntime.Of(null);
 
     public ConnectionPool Pool { get; }
+
+    /// <summary>Most attempts to take a lease are statements of their own, so they wait before they enter the pool.</summary>
+    public AdmissionQueue Admission { get; }
 
     /// <summary>It connects when the first election subscribes.</summary>
     public NotificationListener Listener { get; }

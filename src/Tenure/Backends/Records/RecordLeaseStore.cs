@@ -43,6 +43,8 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
 
     public Func<CancellationToken, Task<long>> ReadLastTokenAsync => async ended => (await ReadAsync(ended)).Record?.Token ?? 0;
 
+    public bool BatchesRequests => _adapter is IQueuedStore { BatchesRequests: true };
+
     public bool TokensFollowDate => true;
 
     /// <summary>An absent server must not hold up a shutdown for several timeouts.</summary>

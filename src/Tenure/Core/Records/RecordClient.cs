@@ -91,6 +91,7 @@ internal sealed class RecordClient(
         {
             try
             {
+                if (record is IQueuedStore) return await call(ended.Token);
                 return await await runtime.RunBlocking(() =>
                 {
                     using Activity untraced = Untraced.Start();

@@ -15,20 +15,36 @@ internal abstract class RecordTable(SqlProvider provider, string name) : IElecti
 
     IReadOnlyList<string> IElectionTables.Names => [name];
 
+    /// <summary>
+    /// Whether its statements serve several rows, with the parameters of <see cref="Parameter"/>. Otherwise each count is 1.
+    /// </summary>
+    public virtual bool HasBatches => false;
+
     /// <summary>Creates the table unless it exists.</summary>
     public abstract string Create { get; }
-
-    /// <summary>Selects the version and the content of the row <c>@id</c>.</summary>
-    public virtual string Read => $"SELECT version, content FROM {name} WHERE id = @id";
 
     /// <summary>Selects the names that are like <c>@pattern</c>, as text or as bytes of UTF-8.</summary>
     public virtual string List => $"SELECT name FROM {name} WHERE name LIKE @pattern";
 
-    /// <summary>Inserts the row <c>@id</c> unless it exists.</summary>
-    public abstract string Insert { get; }
+    internal Statement Reads => field ??= new(Read(1), StatementKind.Read) { IsBatched = HasBatches, AwaitsBurst = false, MaxBatch = 128 };
 
-    /// <summary>Replaces the row <c>@id</c> if it has the version <c>@expected</c>.</summary>
-    public virtual string Update =>
+    internal Statement Inserts => field ??= Writes(Insert(1));
+
+    internal Statement Updates => field ??= Writes(Update(1));
+
+    internal Statement UrgentUpdates => field ??= Updates with { Kind = StatementKind.Lease, AwaitsBurst = HasBatches };
+
+    /// <summary>Names a parameter of one of a statement's rows.</summary>
+    public static string Parameter(string name, int row) => row == 0 ? name : $"{name}{row}";
+
+    /// <summary>Selects the version and the content of the row <c>@id</c>. With batches, a third column has the id.</summary>
+    public virtual string Read(int count) => $"SELECT version, content FROM {name} WHERE id = @id";
+
+    /// <summary>Inserts the row <c>@id</c> unless it exists.</summary>
+    public abstract string Insert(int count);
+
+    /// <summary>Replaces the row <c>@id</c> if it has the version <c>@expected</c>. With batches, it may skip a locked row.</summary>
+    public virtual string Update(int count) =>
         $"UPDATE {name} SET version = @version, content = @content WHERE id = @id AND version = @expected";
 
     public string Grant(string user) => $"GRANT SELECT, INSERT, UPDATE ON {name} TO {user}";
@@ -36,9 +52,9 @@ internal abstract class RecordTable(SqlProvider provider, string name) : IElecti
     /// <summary>Returns the value of the parameter <c>@name</c>.</summary>
     public virtual string Encode(string text) => text;
 
-    /// <summary>Runs <see cref="Insert"/> or <see cref="Update"/>, and returns whether it wrote the row.</summary>
+    /// <summary>Runs <see cref="Insert"/> or <see cref="Update"/>, and returns how many rows it wrote.</summary>
     /// <remarks>The version always changes, so a driver may count either matched or changed rows.</remarks>
-    public virtual bool Write(DbCommand command) => command.ExecuteNonQuery() > 0;
+    public virtual int Write(DbCommand command) => command.ExecuteNonQuery();
 
     /// <inheritdoc cref="PoolSettings.ReplacementInterval"/>
     public virtual TimeSpan? ReplacementInterval(DbConnection connection) => PoolSettings.ReplacementInterval(connection.ConnectionString);
@@ -49,4 +65,8 @@ internal abstract class RecordTable(SqlProvider provider, string name) : IElecti
     /// <summary>Returns a warning for each setting with which the database can lose a commit.</summary>
     /// <exception cref="NotSupportedException">The database cannot hold an election.</exception>
     public abstract List<string> Check(Func<string, DbCommand> command);
+
+    /// <remarks>A repeated write would be refused for its own effect. A job's start keeps its slot while it lingers.</remarks>
+    private Statement Writes(string text) =>
+        Statement.BatchedWrite(text) with { IsBatched = HasBatches, CanRepeat = false, Linger = TimeSpan.FromMilliseconds(10) };
 }

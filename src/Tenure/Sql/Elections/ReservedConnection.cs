@@ -6,27 +6,26 @@ using System.Runtime.CompilerServices;
 namespace Tenure.Sql;
 
 /// <summary>
-/// One connection that the elections of a data source keep out of its pool, so that a leader can renew its lease while
-/// the application uses all the others. It returns to the pool when the last reservation is disposed of. Until then, it is
-/// exchanged for another from time to time, so that the pool's own rules choose the server.
+/// One connection that the elections of a data source keep out of its pool, so that a leader can renew its lease while the
+/// application uses all the others. A <see cref="ConnectionPool"/> sends their requests, and borrows a few more connections while
+/// this one is blocked. All return to the application's pool when the last reservation is disposed of.
 /// </summary>
-#pragma warning disable CA1001 // A SemaphoreSlim needs no disposal unless its wait handle is used.
-internal sealed class ReservedConnection
-#pragma warning restore CA1001
+internal sealed class ReservedConnection : IConnector
 {
-    /// <summary>How long a call waits for its turn. Then it uses the pool, because this connection may hang.</summary>
-    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(250);
-
     private static readonly ConditionalWeakTable<object, ReservedConnection> BySource = [];
 
     private readonly Func<DbConnection> _create;
-    private readonly SemaphoreSlim _turn = new(1);
-    private DbConnection? _connection;
-    private CancellationTokenSource? _replacing;
+    private readonly Lock _gate = new();
+    private ConnectionPool? _pool;
     private volatile RecordTable? _table;
     private int _reservations;
 
     private ReservedConnection(Func<DbConnection> create) => _create = create;
+
+    int IConnector.MaxSlots => 4;
+
+    /// <remarks>The application may be waiting for them.</remarks>
+    TimeSpan IConnector.IdleTimeout => TimeSpan.FromMilliseconds(500);
 
     public static ReservedConnection Of(DbDataSource source) =>
         BySource.GetValue(source, _ => new ReservedConnection(source.CreateConnection));
@@ -41,65 +40,52 @@ internal sealed class ReservedConnection
     }
 
     /// <param name="table">Any table of this database.</param>
-    public IDisposable Reserve(RecordTable table)
+    public Reservation Reserve(RecordTable table)
     {
-        _table = table;
-        Interlocked.Increment(ref _reservations);
-        return new Reservation(this);
+        lock (_gate)
+        {
+            _table = table;
+            _reservations++;
+
+            // The connections belong to no election, so they use no election's clock.
+            return new Reservation(this, _pool ??= new ConnectionPool(this, ElectionRuntime.Of(null)));
+        }
     }
 
-    /// <summary>Runs an action on an open connection, which no other thread uses meanwhile.</summary>
-    /// <param name="action">Uses the connection.</param>
-    /// <param name="canRepeat">Whether to repeat the action if the server has closed the idle connection.</param>
-    /// <param name="cancellationToken">Prevents an action that has not started.</param>
-    public T Use<T>(Func<DbConnection, T> action, bool canRepeat, CancellationToken cancellationToken)
-    {
-        if (!_turn.Wait(MaxWait, cancellationToken))
-        {
-            using DbConnection pooled = Open();
-            return Run(pooled);
-        }
+    /// <remarks>The driver chooses among several hosts.</remarks>
+    DbConnection IConnector.Open(int firstHost) => Open();
 
+    /// <remarks>A pool with several hosts may offer a replica, for which a leader must not give up the primary.</remarks>
+    DbConnection IConnector.OpenReplacement()
+    {
+        using Activity untraced = Untraced.Start();
+        DbConnection offered = Open();
         try
         {
-            try
-            {
-                if (_connection is not null) return Run(_connection);
-            }
-            catch (Exception) when (canRepeat)
-            {
-                Close();
-            }
-
-            cancellationToken.ThrowIfCancellationRequested();
-            _connection = Open();
-            StartReplacing(_connection);
-            return Run(_connection);
+            return !IsReadOnly(offered) || IsPresentReadOnly() ? offered : throw new IOException("The offered server is read-only.");
         }
-        // A connection that was too slow for this call serves the next one.
-        catch (Exception exception) when (exception is not OperationCanceledException)
+        catch
         {
-            Close();
+            offered.Dispose();
             throw;
         }
-        finally
-        {
-            _turn.Release();
-            CloseIfUnreserved();
-        }
-
-        T Run(DbConnection open)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            return action(open);
-        }
     }
+
+    TimeSpan? IConnector.LifetimeOf(DbConnection first) => _table!.ReplacementInterval(first);
+
+    /// <remarks>The states are those of bad data, a constraint and a trigger's signal.</remarks>
+    Remedy IConnector.RemedyFor(Exception failure, Statement statement) => failure is DbException error
+        && (error.SqlState is ['2', '2' or '3', ..] or ['4', '5', ..]
+            || _table!.Provider.Classify(error) is SqlErrorKind.Locked or SqlErrorKind.Conflict)
+        ? Remedy.Split
+        : Remedy.None;
 
     private DbConnection Create() =>
         _create() ?? throw new ArgumentException("The function that creates the election's connection returned null.");
 
     private DbConnection Open()
     {
+        using Activity untraced = Untraced.Start();
         DbConnection connection = Create();
         try
         {
@@ -113,71 +99,44 @@ internal sealed class ReservedConnection
         }
     }
 
-    private void StartReplacing(DbConnection connection)
+    private bool IsReadOnly(DbConnection open)
     {
-        if (_replacing is not null || _table is not { } table) return;
-        _replacing = new CancellationTokenSource();
-        ConnectionReplacement.Start(table.ReplacementInterval(connection), () => Replace(table), _replacing.Token);
+        using DbCommand check = open.CreateCommand();
+        return _table!.IsReadOnly(check);
     }
 
-    /// <summary>A pool with several hosts may offer a replica, for which a leader must not give up the primary.</summary>
-    private void Replace(RecordTable table)
+    private bool IsPresentReadOnly()
     {
-        using Activity untraced = Untraced.Start();
-        DbConnection? surplus = Open();
-        try
+        using Reservation reservation = Reserve(_table!);
+        RecordRequest request = new(RecordRequest.Query, _table!, (open, _) => [IsReadOnly(open)])
         {
-            bool isWritable = !IsReadOnly(surplus);
-            _turn.Wait();
-            try
-            {
-                if (isWritable || (_connection is not null && IsReadOnly(_connection)))
-                    surplus = Interlocked.Exchange(ref _connection, surplus);
-            }
-            finally
-            {
-                _turn.Release();
-                CloseIfUnreserved();
-            }
-        }
-        finally
-        {
-            surplus?.Dispose();
-        }
-
-        bool IsReadOnly(DbConnection open)
-        {
-            using DbCommand check = open.CreateCommand();
-            return table.IsReadOnly(check);
-        }
+            Sender = null,
+            Timeout = ConnectionReplacement.RecheckInterval,
+            CancellationToken = CancellationToken.None,
+        };
+        return reservation.Pool.ExecuteAsync(request).GetAwaiter().GetResult() is true;
     }
 
-    private void Close() => Interlocked.Exchange(ref _connection, null)?.Dispose();
-
-    /// <summary>If a call has the turn, it does this when it returns.</summary>
-    private void CloseIfUnreserved()
+    private void Release()
     {
-        if (Volatile.Read(ref _reservations) > 0 || !_turn.Wait(0)) return;
-        try
+        ConnectionPool? unused = null;
+        lock (_gate)
         {
-            Interlocked.Exchange(ref _replacing, null)?.Cancel();
-            Close();
+            if (--_reservations == 0) unused = Interlocked.Exchange(ref _pool, null);
         }
-        finally
-        {
-            _turn.Release();
-        }
+
+        unused?.Dispose();
     }
 
-    private sealed class Reservation(ReservedConnection owner) : IDisposable
+    internal sealed class Reservation(ReservedConnection owner, ConnectionPool pool) : IDisposable
     {
         private int _isDisposed;
 
+        public ConnectionPool Pool => pool;
+
         public void Dispose()
         {
-            if (Interlocked.Exchange(ref _isDisposed, 1) == 1) return;
-            Interlocked.Decrement(ref owner._reservations);
-            owner.CloseIfUnreserved();
+            if (Interlocked.Exchange(ref _isDisposed, 1) == 0) owner.Release();
         }
     }
 }

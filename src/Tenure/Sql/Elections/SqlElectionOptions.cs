@@ -44,15 +44,17 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
     /// <param name="connection">The connection to the database.</param>
     /// <param name="election">The election whose record reserves the connection, if any.</param>
     /// <exception cref="ArgumentException">The database is not supported.</exception>
-    internal Func<string, IVersionedObject> Opener(ReservedConnection connection, string? election)
+    internal Func<string, IVersionedObject> Opener(ReservedConnection connection, ElectionContext? election)
     {
-        RecordTable table = SqlProviders.Of(Dialect ?? connection.DetectDialect()).Records(Table);
-        return name => new SqlRecord(name, table, connection, this)
+        RecordTable table = election?.Family.Share(FindTable) ?? FindTable();
+        return name => new SqlRecord(name, table, connection, this, election)
         {
-            Reservation = name == election ? connection.Reserve(table) : null,
+            Reservation = name == election?.Name ? connection.Reserve(table) : null,
         };
+
+        RecordTable FindTable() => SqlProviders.Of(Dialect ?? connection.DetectDialect()).Records(Table);
     }
 
     internal IElectionBackend Connect(ElectionContext context, ReservedConnection connection) =>
-        RecordLeaseStore.Connect(context, Opener(connection, context.Name), this);
+        RecordLeaseStore.Connect(context, Opener(connection, context), this);
 }

@@ -1,44 +1,80 @@
 using System.Data.Common;
 using System.Security.Cryptography;
 using System.Text;
-using System.Transactions;
+using Tenure.Records;
 
 namespace Tenure.Sql;
 
-/// <summary>A versioned record in a row of a table.</summary>
-/// <remarks>
-/// All calls block, because the drivers' asynchronous methods need the thread pool. A statement that has started is
-/// not cancelled: the command timeout ends it.
-/// </remarks>
+/// <summary>A versioned record in a row of a table. Its requests wait in a <see cref="ConnectionPool"/>.</summary>
+/// <param name="sender">See <see cref="Request.Sender"/>.</param>
 internal sealed class SqlRecord(
-    string name, RecordTable table, ReservedConnection connection, SqlElectionOptions options)
-    : IVersionedObject, IListableStore, IServerProbe, IDisposable
+    string name, RecordTable table, ReservedConnection connection, SqlElectionOptions options, ElectionContext? sender = null)
+    : IVersionedObject, IQueuedStore, IListableStore, IServerProbe, IDisposable
 {
+    /// <summary>Enough for the record of a job. Larger contents are written alone, so that a batch fits into a packet.</summary>
+    private const int MaxBatchedContent = 8 * 1024;
+
+    private static readonly Statement Create = new("", StatementKind.Single);
+
     private readonly string _id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 
+    /// <summary>The record of a lease has one for its candidate's whole life.</summary>
     public IDisposable? Reservation { get; init; }
 
     public string Name => $"{table.Name}/{name}";
 
+    public bool BatchesRequests => table.HasBatches;
+
     private string Advice => ScriptAdvice.ForElections(
         table.Provider, schema: null, options.Table == SqlElectionOptions.DefaultTable ? null : options.Table);
 
-    public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) =>
-        Run(Read, canRepeat: true, cancellationToken);
+    public async Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (VersionedContent?)await SendAsync(table.Reads, new(_id), (open, rows) => RowsOf(open).Read(rows), cancellationToken);
+        }
+        catch (DbException exception) when (IsMissing(exception))
+        {
+            return options.CreateTable ? null : throw NoTable(exception);
+        }
+    }
 
-    public Task<string?> TryWriteAsync(
-        ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken) =>
-        Run(open => Write(open, table.Provider.ContentParameter(content), expected), canRepeat: false, cancellationToken);
+    public async Task<string?> TryWriteAsync(ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
+    {
+        // A counter would repeat after the row is deleted or restored.
+        RecordWrite write = new(name, RandomNumberGenerator.GetHexString(32, lowercase: true), content, expected);
+        try
+        {
+            return await WriteAsync(write, cancellationToken);
+        }
+        catch (DbException exception) when (IsMissing(exception))
+        {
+            if (!options.CreateTable) throw NoTable(exception);
+            if (expected is not null) return null;
+        }
 
-    public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
-        Run<IReadOnlyList<string>>(
-            open => table.Check(text => Command(open, text)), canRepeat: true, cancellationToken);
+        await SendAsync(Create, row: default, (open, _) => [RowsOf(open).Create()], cancellationToken);
+        return await WriteAsync(write, cancellationToken);
+    }
 
-    public Task<IReadOnlyList<string?>> ListNamesAsync(string ending, CancellationToken cancellationToken) =>
-        Run<IReadOnlyList<string?>>(open => List(open, ending), canRepeat: true, cancellationToken);
+    public async Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
+        await QueryAsync(open => RowsOf(open).Check(), cancellationToken);
+
+    public async Task<IReadOnlyList<string?>> ListNamesAsync(string ending, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await QueryAsync(open => RowsOf(open).List(ending), cancellationToken);
+        }
+        catch (DbException exception) when (IsMissing(exception))
+        {
+            return options.CreateTable ? [] : throw NoTable(exception);
+        }
+    }
 
     public async Task<ServerStatus?> ReadServerAsync(CancellationToken cancellationToken) => table.Provider.Server is { } server
-        ? await Run(server.Read, canRepeat: true, cancellationToken) ?? throw new TimeRefusedException(server.ReadTime)
+        ? await QueryAsync(server.Read, cancellationToken) ?? throw new TimeRefusedException(server.ReadTime)
         : null;
 
     public bool IsTransient(Exception exception) => exception switch
@@ -52,13 +88,28 @@ internal sealed class SqlRecord(
 
     public void Dispose() => Reservation?.Dispose();
 
-    private Task<T> Run<T>(Func<DbConnection, T> action, bool canRepeat, CancellationToken cancellationToken)
+    private async Task<string?> WriteAsync(RecordWrite write, CancellationToken cancellationToken)
     {
-        // The drivers would enlist in the caller's transaction, whose rollback would then undo a confirmed write.
-        using TransactionScope? outside = Transaction.Current is null ? null : new(TransactionScopeOption.Suppress);
+        // Without batches, a renewal must not wait for the writes of all jobs.
+        bool goesFirst = table.HasBatches || Reservation is not null;
+        Statement statement = write.Expected is null ? table.Inserts : goesFirst ? table.UrgentUpdates : table.Updates;
+        object? result = await SendAsync(statement, new(_id, write), (open, rows) => RowsOf(open).Write(rows), cancellationToken);
+        if (result == Request.Skipped) throw new IOException("Another transaction keeps the record's row locked.");
+        return result != RecordRows.Overtaken
+            ? (string?)result
+            : throw new IOException("The write may have succeeded, but the record has changed again since.");
+    }
+
+    private async Task<T> QueryAsync<T>(Func<DbConnection, T> query, CancellationToken cancellationToken) =>
+        (T)(await SendAsync(RecordRequest.Query, row: default, (open, _) => [query(open)], cancellationToken))!;
+
+    private async Task<object?> SendAsync(
+        Statement statement, RecordRow row, Func<DbConnection, RecordRow[], object?[]> execute, CancellationToken cancellationToken)
+    {
+        using ReservedConnection.Reservation reserved = connection.Reserve(table);
         try
         {
-            return Task.FromResult(connection.Use(action, canRepeat, cancellationToken));
+            return await reserved.Pool.RepeatWhileSkippedAsync(SendOnceAsync, options.AttemptTimeout, cancellationToken);
         }
         catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.Denied)
         {
@@ -66,84 +117,25 @@ internal sealed class SqlRecord(
             string problem = $"The table {table.Name} does not exist, or this database user may not use it ({exception.Message})";
             throw new LeaderElectionException(OneLine.Of($"'{Name}': {problem}. {Advice}."), isTransient: false, exception);
         }
-    }
 
-    private VersionedContent? Read(DbConnection open)
-    {
-        try
+        Task<object?> SendOnceAsync()
         {
-            using DbCommand command = Command(open, table.Read);
-            using DbDataReader row = Execute(open, command.ExecuteReader);
-            return row.Read() ? new VersionedContent(row.GetFieldValue<byte[]>(1), row.GetString(0)) : null;
-        }
-        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable)
-        {
-            return options.CreateTable ? null : throw NoTable(exception);
-        }
-    }
-
-    private List<string> List(DbConnection open, string ending)
-    {
-        try
-        {
-            using DbCommand command = Command(open, table.List, ("@pattern", $"%{ending}"));
-            using DbDataReader rows = Execute(open, command.ExecuteReader);
-            List<string> names = [];
-            while (rows.Read()) names.Add(rows[0] is byte[] utf8 ? Encoding.UTF8.GetString(utf8) : rows.GetString(0));
-            return names;
-        }
-        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable)
-        {
-            return options.CreateTable ? [] : throw NoTable(exception);
+            RecordRequest request = new(statement, table, execute)
+            {
+                Row = row,
+                Sender = sender,
+                Timeout = options.AttemptTimeout,
+                CancellationToken = cancellationToken,
+            };
+            request.IsIsolated |= row.Write?.Content.Length > MaxBatchedContent;
+            return reserved.Pool.ExecuteAsync(request);
         }
     }
 
-    private string? Write(DbConnection open, object content, string? expected)
-    {
-        // A counter would repeat after the row is deleted or restored.
-        string version = RandomNumberGenerator.GetHexString(32, lowercase: true);
-        using DbCommand command = expected is null
-            ? Command(open, table.Insert, ("@version", version), ("@content", content), ("@name", table.Encode(name)))
-            : Command(open, table.Update, ("@version", version), ("@content", content), ("@expected", expected));
-        try
-        {
-            return Execute(open, () => table.Write(command)) ? version : null;
-        }
-        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable)
-        {
-            if (!options.CreateTable) throw NoTable(exception);
-            if (expected is not null) return null;
-        }
+    private RecordRows RowsOf(DbConnection open) => new(table, open, options.AttemptTimeout);
 
-        using (DbCommand create = Command(open, table.Create)) create.ExecuteNonQuery();
-        return table.Write(command) ? version : null;
-    }
-
-    /// <summary>Runs a statement, and fails for a missing table only if the table is really missing.</summary>
-    private T Execute<T>(DbConnection open, Func<T> statement)
-    {
-        try
-        {
-            return statement();
-        }
-        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable
-            && table.Provider.RefreshSchema(table.Name) is { } refresh)
-        {
-            using (DbCommand command = Command(open, refresh)) command.ExecuteNonQuery();
-            return statement();
-        }
-    }
+    private bool IsMissing(DbException exception) => table.Provider.Classify(exception) == SqlErrorKind.NoTable;
 
     private NotSupportedException NoTable(DbException exception) => new(
         $"The table {table.Name} does not exist, and {nameof(options.CreateTable)} is false. {Advice}.", exception);
-
-    private DbCommand Command(DbConnection open, string text, params (string Name, object Value)[] values)
-    {
-        DbCommand command = open.CreateCommand();
-        command.CommandText = text;
-        command.CommandTimeout = (int)Math.Ceiling(options.AttemptTimeout.TotalSeconds);
-        foreach ((string key, object value) in values) command.AddParameter(key, value);
-        command.AddParameter("@id", _id);
-        return command;
-    }
 }

@@ -8,6 +8,11 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
 {
     private const string Commit = MySqlFenceTable.Commit;
 
+    /// <summary>Servers that are too old for it wait for a locked row.</summary>
+    private const string SkipLocked = "FOR UPDATE /*!80001 SKIP LOCKED */ /*M!100600 SKIP LOCKED */";
+
+    public override bool HasBatches => true;
+
     /// <remarks>Drivers can be set to read a char(32) as a GUID.</remarks>
     public override string Create => $"""
         CREATE TABLE IF NOT EXISTS {Name} (
@@ -15,19 +20,27 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
         ) ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin
         """;
 
-    public override string Read => $"{base.Read}; {Commit}";
-
     /// <remarks>The connection's character set may lack letters of a name.</remarks>
     public override string List => $"SELECT CAST(name AS BINARY) FROM {Name} WHERE name LIKE @pattern; {Commit}";
 
+    public override string Read(int count) => $"SELECT version, content, id FROM {Name} WHERE id IN ({Each(count, "@id#")}); {Commit}";
+
     /// <remarks>An error for a duplicate key would skip the commit, and leave the row locked.</remarks>
-    public override string Insert => $"""
+    public override string Insert(int count) => $"""
         INSERT IGNORE INTO {Name} (id, name, version, content)
-        VALUES (@id, CONVERT(UNHEX(@name) USING utf8mb4), @version, UNHEX(@content)); {Commit}
+        VALUES {Each(count, "(@id#, CONVERT(UNHEX(@name#) USING utf8mb4), @version#, UNHEX(@content#))")}; {Commit}
         """;
 
-    public override string Update => $"""
-        UPDATE {Name} SET version = @version, content = UNHEX(@content) WHERE id = @id AND version = @expected; {Commit}
+    /// <remarks>
+    /// The derived table only leaves out the locked rows, and its limit keeps the server from merging it. MariaDB's safe update mode
+    /// does not accept a key that comes from a join.
+    /// </remarks>
+    public override string Update(int count) => $"""
+        /*M! SET STATEMENT sql_safe_updates = 0 FOR */
+        UPDATE (SELECT id FROM {Name} FORCE INDEX (PRIMARY) WHERE id IN ({Each(count, "@id#")}) LIMIT {count} {SkipLocked}) AS free
+        STRAIGHT_JOIN {Name} AS record FORCE INDEX (PRIMARY) ON record.id = free.id
+        SET record.version = {OfRow(count, "@version#")}, record.content = UNHEX({OfRow(count, "@content#")})
+        WHERE record.version = {OfRow(count, "@expected#")}; {Commit}
         """;
 
     public override string Encode(string text) => Convert.ToHexString(Encoding.UTF8.GetBytes(text));
@@ -37,7 +50,7 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
     /// on the primary. The session is ended, so that the pool connects again: after a failover, the host name may
     /// resolve to the new primary.
     /// </remarks>
-    public override bool Write(DbCommand command)
+    public override int Write(DbCommand command)
     {
         using DbCommand check = command.Connection!.CreateCommand();
         check.CommandTimeout = command.CommandTimeout;
@@ -81,6 +94,12 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
                 + "candidates can then lead for up to a lease. Set it to 1."),
         ];
     }
+
+    /// <summary>Repeats the text for each row. A <c>#</c> in it ends the name of a parameter.</summary>
+    private static string Each(int count, string text, string separator = ", ") =>
+        string.Join(separator, Enumerable.Range(0, count).Select(row => text.Replace("#", Parameter("", row), StringComparison.Ordinal)));
+
+    private static string OfRow(int count, string value) => $"CASE record.id {Each(count, $"WHEN @id# THEN {value}", " ")} END";
 
     /// <summary>Returns the variables that this server has, and the table's engine if the table exists.</summary>
     private Dictionary<string, string> Settings(Func<string, DbCommand> command)

@@ -15,12 +15,12 @@ internal sealed class SqlServerRecordTable(string name) : RecordTable(SqlServerP
 
     public override string Create => $"{SqlServer.Autocommit}\n{SqlServer.CreateIfMissing(Name, Columns)}";
 
-    public override string Read => $"{SqlServer.Autocommit} SELECT version, content FROM {Name} WHERE {IsRow}";
+    public override string Read(int count) => $"{SqlServer.Autocommit} SELECT version, content FROM {Name} WHERE {IsRow}";
 
     public override string List => $"{SqlServer.Autocommit} {base.List}";
 
     /// <remarks>The hints lock the missing key until the row is inserted.</remarks>
-    public override string Insert => $"""
+    public override string Insert(int count) => $"""
         {SqlServer.Autocommit}
         INSERT INTO {Name} (id, name, version, content) SELECT @id, @name, @version, @content
         WHERE NOT EXISTS (SELECT 1 FROM {Name} WITH (UPDLOCK, HOLDLOCK) WHERE {IsRow});
@@ -28,14 +28,14 @@ internal sealed class SqlServerRecordTable(string name) : RecordTable(SqlServerP
         """;
 
     /// <remarks>With the hint, the condition is checked on the locked row, also under optimized locking.</remarks>
-    public override string Update => $"""
+    public override string Update(int count) => $"""
         {SqlServer.Autocommit}
         UPDATE {Name} WITH (UPDLOCK) SET version = @version, content = @content WHERE {IsRow} AND version = @expected;
         SELECT @@ROWCOUNT
         """;
 
     /// <remarks>The driver's count is -1 under NOCOUNT, and includes the rows that a trigger writes.</remarks>
-    public override bool Write(DbCommand command) => command.ExecuteScalar() is 1;
+    public override int Write(DbCommand command) => command.ExecuteScalar() is 1 ? 1 : 0;
 
     public override List<string> Check(Func<string, DbCommand> command)
     {

@@ -12,7 +12,7 @@ internal sealed class SqliteRecordTable(string name) : RecordTable(SqliteProvide
         )
         """;
 
-    public override string Insert =>
+    public override string Insert(int count) =>
         $"INSERT OR IGNORE INTO {Name} (id, name, version, content) VALUES (@id, @name, @version, @content)";
 
     /// <remarks>A file does not move to another server.</remarks>

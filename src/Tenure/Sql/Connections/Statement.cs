@@ -1,4 +1,4 @@
-namespace Tenure.Postgres;
+namespace Tenure.Sql;
 
 /// <summary>How the <see cref="ConnectionPool"/> schedules a statement.</summary>
 internal enum StatementKind
@@ -13,10 +13,7 @@ internal enum StatementKind
     Single,
 }
 
-/// <summary>
-/// A statement whose parameters are all text. A batched statement gets an array for each parameter, with one element
-/// for each request. The first column of its result is the request's position in these arrays, counted from 1.
-/// </summary>
+/// <summary>The text of a request, and how the <see cref="ConnectionPool"/> batches it with others of the same text.</summary>
 internal sealed record Statement(string Text, StatementKind Kind)
 {
     public bool IsBatched { get; init; } = Kind != StatementKind.Single;
@@ -29,6 +26,9 @@ internal sealed record Statement(string Text, StatementKind Kind)
 
     /// <summary>How long the request of a candidate that is in a burst waits for those of its siblings.</summary>
     public TimeSpan Linger { get; init; } = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Whether it is sent again if its connection turns out to be lost, although it may have run.</summary>
+    public bool CanRepeat { get; init; } = true;
 
     /// <summary>The limit for one batch; null for the default of its kind.</summary>
     public int? MaxBatch { get; init; }

@@ -1,38 +1,34 @@
-using Npgsql;
+using System.Data.Common;
 
-namespace Tenure.Postgres;
+namespace Tenure.Sql;
 
-/// <summary>
-/// One election's call of a statement. Its result is what <paramref name="read"/> makes of its row, or null without a
-/// row.
-/// </summary>
-internal sealed class Request(Statement statement, string[] values, Func<NpgsqlDataReader, object> read)
+/// <summary>One election's call of a statement, which waits in the <see cref="ConnectionPool"/>.</summary>
+internal abstract class Request(Statement statement)
 {
     /// <summary>The result of a request whose row another transaction has locked.</summary>
     public static readonly object Skipped = new();
 
     public Statement Statement => statement;
 
-    public string[] Values => values;
-
-    public Func<NpgsqlDataReader, object> Read => read;
-
     /// <summary>How long the caller waits for the response, counted from when the statement is sent.</summary>
     public required TimeSpan Timeout { get; init; }
 
     /// <summary>How long the caller waits for a connection.</summary>
-    public required TimeSpan QueueTimeout { get; set; }
+    public TimeSpan QueueTimeout { get; set; } = TimeSpan.MaxValue;
+
+    /// <summary>The candidate that sends it; null for a tool that only looks at records.</summary>
+    public required ElectionContext? Sender { get; init; }
 
     /// <inheritdoc cref="Statement.AwaitsBurst"/>
-    public required bool AwaitsBurst { get; init; }
+    public bool AwaitsBurst => statement.AwaitsBurst && Sender is { IsShortLived: false };
 
     /// <inheritdoc cref="Statement.Linger"/>
-    public TimeSpan Linger { get; init; }
+    public TimeSpan Linger => Sender is { IsInBurst: true } && statement.IsBatched ? statement.Linger.AtMost(Timeout / 4) : TimeSpan.Zero;
 
     public required CancellationToken CancellationToken { get; init; }
 
     /// <summary>Cancelled when the candidate is disposed of.</summary>
-    public required CancellationToken Closing { get; init; }
+    public CancellationToken Closing { get; init; }
 
     /// <summary>Called before the statement is sent. It must not block.</summary>
     public Action? OnSend { get; set; }
@@ -48,9 +44,11 @@ internal sealed class Request(Statement statement, string[] values, Func<NpgsqlD
 
     public TaskCompletionSource<object?> Response { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public bool CanShareWith(Request other) =>
-        !IsIsolated && !other.IsIsolated && Timeout == other.Timeout && Statement == other.Statement
-        && (!statement.SharesResult || values.SequenceEqual(other.Values));
+    public virtual bool CanShareWith(Request other) =>
+        !IsIsolated && !other.IsIsolated && Timeout == other.Timeout && Statement == other.Statement;
+
+    /// <summary>Runs a batch that begins with this request, with blocking I/O. Returns each result, after the commit.</summary>
+    public abstract object?[] Execute(DbConnection connection, List<Request> batch);
 
     /// <summary>Completes a queued request if its caller no longer waits. Returns whether the request is complete.</summary>
     public bool ExpireInQueue(TimeSpan waited)

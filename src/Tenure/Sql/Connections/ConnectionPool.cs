@@ -1,26 +1,21 @@
 using System.Data;
-using System.Text;
-using Npgsql;
-using Tenure.Leases;
-using Tenure.Sql;
+using System.Data.Common;
+using System.Diagnostics;
 
-namespace Tenure.Postgres;
+namespace Tenure.Sql;
 
 /// <summary>
 /// Executes the statements of many elections on few connections. Waiting requests for the same statement are sent as
 /// one batch, so one connection is usually enough. Another is opened only while all are blocked.
 /// </summary>
 /// <remarks>
-/// Npgsql's own pool needs the thread pool and its timers to wait for a connection, and it cannot put renewals first.
+/// A driver's own pool needs the thread pool and its timers to wait for a connection, and it cannot put renewals first.
 /// Here all I/O is blocking and runs on the library's threads.
 /// </remarks>
 internal sealed class ConnectionPool : IDisposable
 {
     /// <summary>The limit for connections that respond.</summary>
     private const int MaxConnections = 3;
-
-    /// <summary>The limit including connections that hang. Blocking I/O cannot be aborted, so they stay until their timeout.</summary>
-    private const int MaxSlots = 8;
 
     /// <summary>Further requests fail with a transient error, except renewals and releases.</summary>
     private const int MaxQueueLength = 50_000;
@@ -43,11 +38,7 @@ internal sealed class ConnectionPool : IDisposable
     /// <summary>The pause after a failed attempt to connect, for all elections together.</summary>
     private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>All connections but one are closed after this time without a statement.</summary>
-    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
-
-    private readonly ConnectionFactory _factory;
-    private readonly TimeSpan? _lifetime;
+    private readonly IConnector _connector;
     private readonly CancellationTokenSource _closing = new();
     private readonly ElectionRuntime _runtime;
     private readonly ITimer _timer;
@@ -60,23 +51,17 @@ internal sealed class ConnectionPool : IDisposable
     private bool _hasConnected;
     private bool _isDisposed;
 
-    /// <param name="lifetime">How often the connections are replaced; null for never.</param>
-    public ConnectionPool(ConnectionFactory factory, TimeSpan? lifetime, ElectionRuntime runtime)
+    public ConnectionPool(IConnector connector, ElectionRuntime runtime)
     {
-        _factory = factory;
-        _lifetime = lifetime;
+        _connector = connector;
         _runtime = runtime;
         _queue = new RequestQueue(runtime.Time);
-        Admission = new AdmissionQueue(runtime.Time);
         _timer = runtime.Time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Most attempts to take a lease are statements of their own, so they wait before they enter the pool.</summary>
-    public AdmissionQueue Admission { get; }
-
     private long Now => _runtime.Time.GetTimestamp();
 
-    /// <summary>Returns the request's result. It fails with Npgsql's exception, or a <see cref="TimeoutException"/>.</summary>
+    /// <summary>Returns the request's result. It fails with the driver's exception, or a <see cref="TimeoutException"/>.</summary>
     public Task<object?> ExecuteAsync(Request request)
     {
         lock (_gate)
@@ -89,6 +74,20 @@ internal sealed class ConnectionPool : IDisposable
         }
 
         return request.Response.Task;
+    }
+
+    /// <summary>
+    /// Repeats a request while its result is <see cref="Request.Skipped"/>, and returns that after the timeout. A statement that also
+    /// serves other elections skips a locked row, so the wait for the lock happens here.
+    /// </summary>
+    public async Task<object?> RepeatWhileSkippedAsync(Func<Task<object?>> execute, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        long start = Now;
+        for (Backoff backoff = new(_runtime); ; await backoff.PauseAsync(cancellationToken))
+        {
+            object? result = await execute();
+            if (result != Request.Skipped || Since(start) >= timeout) return result;
+        }
     }
 
     /// <summary>Closes the idle connections now, and the others after their statements.</summary>
@@ -106,11 +105,6 @@ internal sealed class ConnectionPool : IDisposable
 
         foreach (Slot slot in idle) slot.Connection!.Dispose();
     }
-
-    /// <summary>Whether the values or the row of one request may have caused the failure of its whole batch.</summary>
-    private static bool MayConcernOneRequest(Exception failure) =>
-        failure is EncoderFallbackException or InvalidCastException
-            or PostgresException { SqlState: ['2', '2' or '3', ..] or ['P', '0', ..] };
 
     private TimeSpan Since(long timestamp) => _runtime.Time.GetElapsedTime(timestamp);
 
@@ -160,7 +154,7 @@ internal sealed class ConnectionPool : IDisposable
     {
         bool hasRequests = _queue.Count > 0 || _slots.Exists(slot => slot.Batch is not null);
         if (hasRequests) return TickInterval;
-        return _slots.Count > 1 ? IdleTimeout : Timeout.InfiniteTimeSpan;
+        return _slots.Count > 1 ? _connector.IdleTimeout : Timeout.InfiniteTimeSpan;
     }
 
     /// <summary>
@@ -177,13 +171,18 @@ internal sealed class ConnectionPool : IDisposable
     }
 
     private bool MayConnect() =>
-        _slots.Count < MaxSlots
+        _slots.Count < _connector.MaxSlots
         && _slots.Count(slot => !Hangs(slot)) < MaxConnections
         && _slots.TrueForAll(IsBlocked)
         && (_connectFailedAt is not { } failed || Since(failed) >= ReconnectDelay);
 
-    private bool IsSurplus(Slot idle) =>
-        _isDisposed || _slots.Count(slot => !Hangs(slot) && !slot.IsReplaced) > (Since(idle.ChangedAt) >= IdleTimeout ? 1 : MaxConnections);
+    /// <summary>The last connection that works is kept, also beside one that is blocked or still being opened.</summary>
+    private bool IsSurplus(Slot idle)
+    {
+        if (_isDisposed || _slots.Count(slot => !Hangs(slot) && !slot.IsReplaced) > MaxConnections) return true;
+        return Since(idle.ChangedAt) >= _connector.IdleTimeout
+            && _slots.Exists(other => other != idle && other is { Connection: not null, IsReplaced: false } && !IsBlocked(other));
+    }
 
     private void Send(Slot slot, Request first)
     {
@@ -201,7 +200,8 @@ internal sealed class ConnectionPool : IDisposable
     {
         try
         {
-            object?[] results = RequestBatch.Execute(slot.Connection!, batch);
+            using Activity untraced = Untraced.Start();
+            object?[] results = batch[0].Execute(slot.Connection!, batch);
             lock (_gate)
             {
                 foreach ((Request request, object? result) in batch.Zip(results))
@@ -221,20 +221,17 @@ internal sealed class ConnectionPool : IDisposable
     private void Fail(Slot slot, List<Request> batch, Exception failure)
     {
         bool isBroken = slot.Connection!.State != ConnectionState.Open;
-        bool mayBeRowLock = batch[0].Statement.Kind == StatementKind.Single
-            && failure is PostgresException { SqlState: PostgresErrorCodes.LockNotAvailable };
-        bool mustSplit = batch.Count > 1 && (mayBeRowLock || MayConcernOneRequest(failure));
+        Remedy remedy = _connector.RemedyFor(failure, batch[0].Statement);
+        bool mustSplit = batch.Count > 1 && remedy == Remedy.Split;
         foreach (Request request in batch) request.IsIsolated |= mustSplit;
 
-        // All statements are idempotent. The server may have closed the connection while it was idle. And if the
-        // database's default isolation is serializable, statements on different rows can conflict.
-        bool mayRetry = (isBroken && slot.MayHaveIdled)
-            || failure is PostgresException { SqlState: PostgresErrorCodes.SerializationFailure };
+        // The server may have closed the connection while it was idle.
+        bool mayRetry = (isBroken && slot.MayHaveIdled && batch[0].Statement.CanRepeat) || remedy == Remedy.Repeat;
         if (mustSplit || mayRetry) _queue.Return(batch);
         else batch.ForEach(request => request.Response.TrySetException(failure));
 
         // The host name may already lead to the new primary, but an open connection stays with the standby.
-        bool isReadOnly = failure is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction };
+        bool isReadOnly = remedy == Remedy.Reconnect;
         if (isReadOnly) _connectFailedAt = Now;
         if (isBroken || isReadOnly) Close(slot);
         Free(slot);
@@ -261,10 +258,10 @@ internal sealed class ConnectionPool : IDisposable
     {
         try
         {
-            NpgsqlConnection connection = _factory.Open(firstHost);
+            DbConnection connection = _connector.Open(firstHost);
             lock (_gate)
             {
-                if (!_hasConnected) ConnectionReplacement.Start(_lifetime, Replace, _closing.Token);
+                if (!_hasConnected) ConnectionReplacement.Start(_connector.LifetimeOf(connection), Replace, _closing.Token);
                 _hasConnected = true;
                 slot.Connection = connection;
                 slot.ChangedAt = Now;
@@ -287,7 +284,7 @@ internal sealed class ConnectionPool : IDisposable
     /// <summary>One new connection replaces all others, so that statements do not alternate between two servers.</summary>
     private void Replace()
     {
-        NpgsqlConnection connection = _factory.Open(isReplacement: true);
+        DbConnection connection = _connector.OpenReplacement();
         lock (_gate)
         {
             foreach (Slot slot in _slots) slot.IsReplaced = true;
@@ -305,7 +302,7 @@ internal sealed class ConnectionPool : IDisposable
     /// <summary>A connection that is being opened, is idle, or executes a batch.</summary>
     private sealed class Slot
     {
-        public NpgsqlConnection? Connection { get; set; }
+        public DbConnection? Connection { get; set; }
 
         public List<Request>? Batch { get; set; }
 

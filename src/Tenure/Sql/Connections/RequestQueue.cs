@@ -1,4 +1,4 @@
-namespace Tenure.Postgres;
+namespace Tenure.Sql;
 
 /// <summary>
 /// The requests that wait for a connection of the <see cref="ConnectionPool"/>, which also limits their number and holds
