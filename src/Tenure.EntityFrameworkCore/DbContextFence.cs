@@ -52,9 +52,12 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         return fence.IsGroup ? new DbContextGroupFence<TContext>(services, fence) : new DbContextFence<TContext>(services, fence);
     }
 
-    public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Spare.RaiseAsync([token], async () =>
-        await Jobs.TryRaiseAsync(token, cancellationToken) || await UseConnectionAsync(
-            connection => fence.EnsureRaisedAsync(connection, token, cancellationToken), withoutDatabase: false, cancellationToken));
+    public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Spare.RaiseAsync([token], () =>
+        Jobs.RaiseAsync(
+            token,
+            () => UseConnectionAsync(
+                connection => fence.EnsureRaisedAsync(connection, token, cancellationToken), withoutDatabase: false, cancellationToken),
+            cancellationToken));
 
     public Task<ServerStatus?> ReadServerAsync(CancellationToken cancellationToken) => fence.ReadServerAsync(this, cancellationToken);
 

@@ -83,7 +83,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         UnsavedChanges.Report(ContextClaim.Find(context, transaction));
         await Row.RequireIntactAsync(Method, async () =>
         {
-            await CompleteAsync(transaction, Row.Table.RequireIntact);
+            await CompleteAsync(transaction, HasTick ? null : Row.Table.RequireIntact);
             await Row.Provider.PrepareCommitAsync(transaction);
         });
         _hasSentCommit = true;

@@ -37,10 +37,10 @@ public sealed class SqlServerSyntaxTests
     {
         SqlServerRecordTable table = new(name);
 
-        foreach (string statement in Statements(table).Except([table.List]))
+        foreach (string statement in (string[])[table.Create, table.Insert(1), table.Update(1)])
             ShouldParse(statement, "@id", "@name", "@version", "@content", "@expected");
         ShouldParse(table.List, "@pattern");
-        ShouldParse(table.Read, "@id");
+        ShouldParse(table.Read(1), "@id");
         Should.Throw<OperationCanceledException>(() => table.Check(statement =>
         {
             ShouldParse(statement);

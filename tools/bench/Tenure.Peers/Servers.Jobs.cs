@@ -10,9 +10,12 @@ internal sealed partial class Servers
 {
     public async Task<JobServer> StartForJobsAsync(JobSettings settings, CancellationToken cancellationToken)
     {
-        string direct = await (settings.UsesMariaDb ? StartMariaDbAsync(cancellationToken) : StartPostgresAsync(cancellationToken));
+        string direct = await (settings.IsMySql ? StartMySqlAsync(settings.MySql, cancellationToken) : StartPostgresAsync(cancellationToken));
         Process process = _processes[^1];
-        JobServer server = new(direct, settings.UsesPooler ? StartPooler(direct) : direct, process.Id, settings.UsesMariaDb);
+        JobServer server = new(direct, settings.UsesPooler ? StartPooler(direct) : direct, process.Id, settings.IsMySql)
+        {
+            StatusSchema = settings.MySql is null ? "information_schema" : "performance_schema",
+        };
         await RetryAsync(_processes[^1], ConnectAsync, cancellationToken);
         return server;
 
@@ -23,15 +26,20 @@ internal sealed partial class Servers
         }
     }
 
-    private async Task<string> StartMariaDbAsync(CancellationToken cancellationToken)
+    /// <param name="mysql">The server program of MySQL; null for MariaDB.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    private async Task<string> StartMySqlAsync(string? mysql, CancellationToken cancellationToken)
     {
-        string program = Installed("/usr/sbin/mariadbd", "install the Debian package mariadb-server");
-        string[] flags = ["--no-defaults", $"--datadir={_folder}/mariadb", $"--user={Environment.UserName}"];
-        await Start(["mariadb-install-db", .. flags, "--auth-root-authentication-method=normal"]).WaitForExitAsync(cancellationToken);
+        string program = Installed(mysql ?? "/usr/sbin/mariadbd", "install the server");
+        string[] flags = ["--no-defaults", $"--datadir={_folder}/mysql", $"--user={Environment.UserName}"];
+        string[] initialize = mysql is null
+            ? ["mariadb-install-db", .. flags, "--auth-root-authentication-method=normal"]
+            : [program, .. flags, "--initialize-insecure"];
+        await Start(initialize).WaitForExitAsync(cancellationToken);
         int port = FreePort();
         Start([
-            program, .. flags, "--bind-address=127.0.0.1", $"--port={port}", $"--socket={_folder}/mariadb.sock",
-            "--innodb-monitor-enable=trx_rw_commits",
+            program, .. flags, "--bind-address=127.0.0.1", $"--port={port}", $"--socket={_folder}/mysql.sock", "--loose-mysqlx=OFF",
+            "--default-time-zone=+00:00", "--innodb-monitor-enable=trx_rw_commits",
         ]);
         return $"Server=127.0.0.1;Port={port};User ID=root";
     }

@@ -44,6 +44,9 @@ internal abstract class Request(Statement statement)
 
     public TaskCompletionSource<object?> Response { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>False if the caller keeps the time itself, and wants to learn a late response or error.</summary>
+    protected virtual bool ExpiresInFlight => true;
+
     public virtual bool CanShareWith(Request other) =>
         !IsIsolated && !other.IsIsolated && Timeout == other.Timeout && Statement == other.Statement;
 
@@ -65,6 +68,7 @@ internal abstract class Request(Statement statement)
     {
         if (Response.Task.IsCompleted) return;
         if (CancellationToken.IsCancellationRequested && statement.Kind != StatementKind.Single) Response.TrySetCanceled(CancellationToken);
-        else if (waited >= Timeout) Response.TrySetException(new TimeoutException($"no response within {Timeout.TotalMilliseconds:0} ms"));
+        else if (ExpiresInFlight && waited >= Timeout)
+            Response.TrySetException(new TimeoutException($"no response within {Timeout.TotalMilliseconds:0} ms"));
     }
 }

@@ -12,6 +12,8 @@ internal sealed class RecordRequest(Statement statement, RecordTable table, Func
 
     public RecordRow Row { get; init; }
 
+    protected override bool ExpiresInFlight => false;
+
     public override object?[] Execute(DbConnection connection, List<Request> batch)
     {
         try

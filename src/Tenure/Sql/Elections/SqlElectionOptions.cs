@@ -42,7 +42,7 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
 
     /// <summary>Returns the function that opens a record. Only an election's own record is ever disposed of.</summary>
     /// <param name="connection">The connection to the database.</param>
-    /// <param name="election">The election whose record reserves the connection, if any.</param>
+    /// <param name="election">The candidate that sends the requests, if any. Its own record reserves the connection.</param>
     /// <exception cref="ArgumentException">The database is not supported.</exception>
     internal Func<string, IVersionedObject> Opener(ReservedConnection connection, ElectionContext? election)
     {

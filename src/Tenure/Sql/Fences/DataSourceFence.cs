@@ -13,9 +13,11 @@ internal class DataSourceFence(SqlFence sqlFence, DbDataSource source) : IDataba
 
     private JobRaiser Jobs => LazyInitializer.EnsureInitialized(ref field, () => new JobRaiser(sqlFence, this));
 
-    public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Spare.RaiseAsync([token], async () =>
-        await Jobs.TryRaiseAsync(token, cancellationToken)
-        || await UseAsync((fence, connection) => fence.EnsureRaisedAsync(connection, token, cancellationToken), cancellationToken));
+    public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Spare.RaiseAsync([token], () =>
+        Jobs.RaiseAsync(
+            token,
+            () => UseAsync((fence, connection) => fence.EnsureRaisedAsync(connection, token, cancellationToken), cancellationToken),
+            cancellationToken));
 
     public Task<ServerStatus?> ReadServerAsync(CancellationToken cancellationToken) => sqlFence.ReadServerAsync(this, cancellationToken);
 

@@ -8,6 +8,9 @@ internal sealed partial class FenceRow
     /// <summary>Whether Tenure sees the commit, as it does that of a <see cref="FencedTransaction"/>.</summary>
     public bool OwnsTransaction { get; init; }
 
+    /// <summary>Whether that transaction stores a tick, whose own statements notice an early end.</summary>
+    public bool OwnsTick { get; set; }
+
     /// <summary>Runs a statement that controls the transaction, if the database has one.</summary>
     /// <remarks>It is not cancelled, because nobody would know its outcome.</remarks>
     public async Task ExecuteAsync(string? statement, DbTransaction? transaction)

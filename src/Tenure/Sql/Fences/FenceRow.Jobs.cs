@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 
 namespace Tenure;
@@ -47,34 +48,73 @@ internal sealed partial class FenceRow
     }
 
     /// <summary>On the row of a set, returns the jobs for which <see cref="PartitionStatements.RaiseJobs"/> has done all.</summary>
-    public async Task<HashSet<string>> RaiseJobsAsync(IEnumerable<FencingToken> tokens, CancellationToken cancellationToken)
+    public async Task<HashSet<string>> RaiseJobsAsync(IReadOnlyCollection<FencingToken> tokens, CancellationToken cancellationToken)
     {
         // Outside a transaction, a multiplexed command cannot be cancelled while it waits for a standby.
         if (table.Partitions.RaiseJobs is not { } statement || Provider.IsMultiplexed(connection)) return [];
-        await using DbCommand command = BatchCommand(statement, tokens);
-        command.AddParameter("@trusted", !table.AddsRows);
         try
         {
-            return await WaitForStandbysAsync(command, ReadRaisedAsync, cancellationToken);
+            if (table.Partitions.FindJobs is { } find) return await FindAndRaiseJobsAsync(find, statement, tokens, cancellationToken);
+            await using DbCommand command = JobsCommand(statement, tokens);
+            return await WaitForStandbysAsync(command, limited => ReadRaisedAsync(command, limited), cancellationToken);
         }
-        catch (DbException exception) when (exception.SqlState is not null)
+        catch (DbException exception) when (exception.SqlState is not null || connection.State == ConnectionState.Open)
         {
             // The raise of each job finds out whether the server's error concerns it, and explains it.
             return [];
         }
+    }
 
-        // The commit follows the rows, so they count only when the last result has ended without an error.
-        async Task<HashSet<string>> ReadRaisedAsync(CancellationToken limited)
+    /// <summary>A commit may follow the rows, so they count only when the last result has ended without an error.</summary>
+    private static async Task<HashSet<string>> ReadRaisedAsync(DbCommand command, CancellationToken cancellationToken)
+    {
+        HashSet<string> raised = [];
+        await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
+        do
         {
-            HashSet<string> raised = [];
-            await using DbDataReader rows = await command.ExecuteReaderAsync(limited);
-            while (await rows.NextResultAsync(limited))
+            while (await rows.ReadAsync(cancellationToken) && rows.GetName(0) == "scope")
+                raised.Add(Uri.UnescapeDataString(rows.GetString(0)));
+        }
+        while (await rows.NextResultAsync(cancellationToken));
+        return raised;
+    }
+
+    private async Task<HashSet<string>> FindAndRaiseJobsAsync(
+        string find, string raise, IReadOnlyCollection<FencingToken> tokens, CancellationToken cancellationToken)
+    {
+        Dictionary<string, bool> lacksRows = [];
+        await using (DbCommand read = JobsCommand(find, tokens))
+        await using (DbDataReader rows = await read.ExecuteReaderAsync(cancellationToken))
+        {
+            while (await rows.ReadAsync(cancellationToken))
+                lacksRows[Uri.UnescapeDataString(rows.GetString(0))] = Convert.ToBoolean(rows.GetValue(1), provider: null);
+        }
+
+        if (lacksRows.Count == 0) return [];
+        try
+        {
+            if (lacksRows.ContainsValue(true))
             {
-                while (await rows.ReadAsync(limited)) raised.Add(Uri.UnescapeDataString(rows.GetString(0)));
+                await using DbCommand add = JobsCommand(table.Partitions.AddJobs!, tokens.Where(job => lacksRows.GetValueOrDefault(job.Scope)));
+                await add.ExecuteNonQueryAsync(cancellationToken);
             }
 
-            return raised;
+            await using DbCommand command = JobsCommand(raise, tokens.Where(job => lacksRows.ContainsKey(job.Scope)));
+            return await ReadRaisedAsync(command, cancellationToken);
         }
+        catch
+        {
+            // Without autocommit, the pooled session would keep its locks.
+            await RefreshAsync(CancellationToken.None).SuppressThrowing();
+            throw;
+        }
+    }
+
+    private DbCommand JobsCommand(string text, IEnumerable<FencingToken> tokens)
+    {
+        DbCommand command = BatchCommand(text, tokens);
+        command.AddParameter("@trusted", !table.AddsRows);
+        return command;
     }
 
     private void ThrowIfNamesAreTooLong()

@@ -230,7 +230,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
 
     private async Task<bool> LockAsync(string? probe, DbTransaction? transaction, FencingToken token, CancellationToken cancellationToken)
     {
-        string statement = OwnsTransaction ? table.LockOwned : table.Lock;
+        string statement = !OwnsTransaction ? table.Lock : OwnsTick ? table.LockForTick : table.LockOwned;
         await using DbCommand command = Command(probe is null ? statement : $"{probe};\n{statement}", transaction, token);
         (FenceStatus status, bool isSeen, long? id) = await ReadAsync(command, cancellationToken, token, hasProbe: probe is not null);
         if (id is not null && Provider.WatchLoss(connection, transaction) is { } isLost)

@@ -108,11 +108,17 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// <summary><see cref="Lock"/>, for a transaction that ends with <see cref="CommitIfIntact"/>.</summary>
     public virtual string LockOwned => Lock;
 
+    /// <summary><see cref="Lock"/>, for a transaction that ends with <see cref="CommitAfterEffect"/>.</summary>
+    public virtual string LockForTick => Lock;
+
     /// <summary>
     /// Commits, or fails if the transaction was aborted or has ended. A plain COMMIT succeeds in both cases. Null if the
     /// driver's own commit fails then.
     /// </summary>
     public virtual string? CommitIfIntact => null;
+
+    /// <summary><see cref="CommitIfIntact"/> without the check, which <see cref="PositionTables.EndEffect"/> has made.</summary>
+    public virtual string? CommitAfterEffect => null;
 
     /// <summary><see cref="CommitIfIntact"/> without the commit; null if the driver detects this itself.</summary>
     public virtual string? RequireIntact => null;

@@ -99,8 +99,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
     protected virtual Task CommitAsync(DbTransaction transaction) => Row.RequireIntactAsync(Method, async () =>
     {
-        string? afterEffect = HasTick ? Row.Table.Positions.CommitAfterEffect : null;
-        await CompleteAsync(transaction, afterEffect ?? Row.Table.CommitIfIntact);
+        await CompleteAsync(transaction, HasTick ? Row.Table.CommitAfterEffect : Row.Table.CommitIfIntact);
         if (Row.Table.CommitIfIntact is null) await transaction.CommitAsync();
         else _isMarked = false;
     });
@@ -115,6 +114,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
     protected async Task<DbTransaction?> BeginFencedAsync(CancellationToken cancellationToken)
     {
+        Row.OwnsTick = HasTick;
         _claim = tick is null ? null : new TickClaim(fence, Row, token, tick, Attempt);
         _transaction = _claim is null
             ? await fence.BeginAsync(Row, token, level, cancellationToken)

@@ -8,8 +8,13 @@ namespace Tenure;
 /// leader's session, so no job waits for another's row. <see cref="FenceRaiser"/> does the rest.
 /// </summary>
 /// <remarks>The queue has at most one entry for each job of the set.</remarks>
+#pragma warning disable CA1001 // A SemaphoreSlim needs no disposal unless its wait handle is used.
 internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
+#pragma warning restore CA1001
 {
+    /// <summary>The limit for batches, and again for the single raises of jobs that have no slot yet.</summary>
+    private const int MaxConnections = 2;
+
     /// <summary>After this time, the next batch begins beside the last one, whose connection may hang.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(100);
 
@@ -17,14 +22,33 @@ internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
     private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _gate = new();
+    private readonly SemaphoreSlim _batchTurns = new(MaxConnections);
+    private readonly SemaphoreSlim _aheadTurns = new(MaxConnections);
     private Batch? _collecting;
     private Task _last = Task.CompletedTask;
 
     /// <summary>Whether the last batch has raised anything.</summary>
     public bool Works { get; private set; }
 
-    /// <summary>Returns false if the token needs a raise of its own.</summary>
-    public async Task<bool> TryRaiseAsync(FencingToken token, CancellationToken cancellationToken)
+    /// <param name="token">Any token of the fence.</param>
+    /// <param name="alone">Raises it on a connection of its own, if no batch has done so.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    public async Task<bool> RaiseAsync(FencingToken token, Func<Task<bool>> alone, CancellationToken cancellationToken)
+    {
+        if (await TryRaiseAsync(token, cancellationToken)) return true;
+        if (token.Origin is not { IsInBurst: true }) return await alone();
+        await _aheadTurns.WaitAsync(cancellationToken);
+        try
+        {
+            return await alone();
+        }
+        finally
+        {
+            _aheadTurns.Release();
+        }
+    }
+
+    private async Task<bool> TryRaiseAsync(FencingToken token, CancellationToken cancellationToken)
     {
         // The rollback of a caller's transaction would undo the raises of other jobs.
         if (!fence.CanRaiseTogether(token) || Transaction.Current is not null) return false;
@@ -47,10 +71,13 @@ internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
     private async Task RunAsync(Batch batch, Task previous, CancellationToken cancellationToken)
     {
         HashSet<string>? raised = null;
+        bool hasTurn = false;
         try
         {
             await previous.WaitAsync(MaxWait, cancellationToken).SuppressThrowing();
-            lock (_gate) _collecting = null;
+            await _batchTurns.WaitAsync(cancellationToken);
+            hasTurn = true;
+            Close(batch);
             raised = await database.UseAsync(
                 (_, connection) => fence.RaiseTogetherAsync(connection, batch.Tokens.Values, cancellationToken), cancellationToken);
 
@@ -59,8 +86,18 @@ internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
         }
         finally
         {
+            Close(batch);
+            if (hasTurn) _batchTurns.Release();
             Works = raised is { Count: > 0 };
             batch.Raised.SetResult(raised ?? []);
+        }
+    }
+
+    private void Close(Batch batch)
+    {
+        lock (_gate)
+        {
+            if (_collecting == batch) _collecting = null;
         }
     }
 

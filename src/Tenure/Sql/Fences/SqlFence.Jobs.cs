@@ -19,6 +19,7 @@ public sealed partial class SqlFence
         DbConnection connection, IReadOnlyCollection<FencingToken> tokens, CancellationToken cancellationToken)
     {
         FenceRow set = new(Scope, Table(connection, sharesSessions: true), connection);
+        await set.Table.Storage.RunIfDueAsync(set, tokens.First(), cancellationToken);
         HashSet<string> raised = await set.RaiseJobsAsync(tokens, cancellationToken);
         foreach (FencingToken token in tokens.Where(token => raised.Contains(token.Scope)))
         {

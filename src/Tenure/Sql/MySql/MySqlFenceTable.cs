@@ -26,9 +26,9 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
     /// <summary>The server's default may be an older row format, in which a key has at most 767 bytes.</summary>
     public const string TableOptions = "ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET ascii COLLATE ascii_bin";
 
-    private const string NoRelease = "SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')";
+    private const string NoRelease = "completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')";
 
-    public override string KeepSession => $"DO 0; {NoRelease}";
+    public override string KeepSession => $"DO 0; SET {NoRelease}";
 
     public override string OwnWithoutRollback => field ??= string.Join(
         "\nUNION ALL ",
@@ -78,13 +78,17 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
     /// The savepoint ends with the transaction, so the commit can detect that. Statements after a deadlock still commit by
     /// themselves. Autocommit cannot be turned off for them: EF Core's providers turn it on again, which would commit.
     /// </remarks>
-    public override string LockOwned => $"{Lock}; {NoRelease}; SAVEPOINT tenure_fence";
+    public override string LockOwned => field ??= $"{LockForTick}; SAVEPOINT tenure_fence";
+
+    public override string LockForTick => field ??= $"{Lock}{(LockEndsWithSet ? "," : "; SET")} {NoRelease}";
 
     public override string RequireIntact => "RELEASE SAVEPOINT tenure_fence";
 
     public override string RequireTransaction => "SAVEPOINT tenure_probe; RELEASE SAVEPOINT tenure_probe";
 
-    public override string CommitIfIntact => $"{RequireIntact}; {Commit}";
+    public override string CommitIfIntact => field ??= $"{RequireIntact}; {CommitAfterEffect}";
+
+    public override string CommitAfterEffect => Commit;
 
     /// <remarks>MariaDB and MySQL limit the time of a statement in different ways, and each ignores the other's.</remarks>
     public override string Raise => $"""
@@ -121,6 +125,9 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
     public override string EndLost => field ??= $"DO 0; KILL IF(IS_USED_LOCK({Mark("@token", "@lost")}) = @lost, @lost, 0)";
 
     public override string RightToEnd => "PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB";
+
+    /// <summary>Whether a further assignment can join the last statement of <see cref="Lock"/>.</summary>
+    protected virtual bool LockEndsWithSet => false;
 
     /// <summary>Names the election of a row in the mark that a condition takes.</summary>
     protected virtual string ConditionScope => Election(Name);

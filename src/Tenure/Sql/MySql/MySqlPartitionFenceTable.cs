@@ -14,27 +14,34 @@ namespace Tenure;
 /// </remarks>
 internal sealed class MySqlPartitionFenceTable(string name) : MySqlFenceTable(name)
 {
-    private const string Release =
-        "DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'))";
+    /// <summary>The servers evaluate the assignments of one SET in their order, so this saves a statement.</summary>
+    private const string Release = """
+        SET /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')),
+            /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'))
+        """;
+
+    private const string Forget = $"{Release}, /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL";
 
     /// <remarks>
     /// A session holds a lock as often as it has taken it. So marks that it takes again outlast the release. Without a row it
     /// takes none, and must not remember any: the next transaction would release its own.
     /// </remarks>
     public override string Lock => field ??= $"""
-        {base.Lock}; {Release};
-        SET /*! @tenure_token */ = {IfHeld(Mark("@token", "CONNECTION_ID()"))},
+        {base.Lock}; {Release},
+            /*! @tenure_token */ = {IfHeld(Mark("@token", "CONNECTION_ID()"))},
             /*! @tenure_scope */ = {IfHeld(Mark(Election(Name, "@scope"), "CONNECTION_ID()"))}, {MySqlGuards.Hint} = @scope,
             {MySqlGuards.Membership} = @membership
         """;
 
     public override bool LockNamesMembership => true;
 
-    public override string CommitIfIntact => field ??= $"{base.CommitIfIntact}; {Unmark}";
+    public override string CommitAfterEffect => $"{Commit}; {Forget}";
 
-    public override string Unmark => $"{Release}; SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL";
+    public override string Unmark => $"DO 0; {Forget}";
 
     public override string Holders => $"{Stragglers} UNION {SessionsWith(ConditionMark(Name, "scope"))}";
+
+    protected override bool LockEndsWithSet => true;
 
     protected override string ConditionScope => ConditionMark(Name, "scope");
 

@@ -29,7 +29,10 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
     public override string ReadLatest => $"({base.ReadLatest})";
 
     public override string LockClaim =>
-        field ??= UpsertClaim + string.Concat(ClaimRows.Select(row => $";\n{ReadClaimRow(row.Kind)} FOR UPDATE"));
+        field ??= $"{UpsertClaim};\n{string.Join("\nUNION ALL ", ClaimRows.Select(row => $"({ReadClaimRow(row.Kind)} FOR UPDATE)"))}";
+
+    /// <remarks>A locking read returns the newest row, or fails if the server forbids that.</remarks>
+    public override bool MayReadOldSnapshot => false;
 
     public override string LockClaimInSnapshot => UpsertClaim + AndReadClaim;
 
@@ -61,11 +64,21 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
 
     private string UpsertClaim => $"INSERT INTO {PositionName} {Values(ClaimRows)} ON DUPLICATE KEY UPDATE number = number";
 
-    /// <remarks>MySQL deprecates the function VALUES, and MariaDB lacks its successor. So each row has a statement.</remarks>
-    public override string Put(IEnumerable<(string Kind, string Number)> rows) => string.Join(
-        ";\n", rows.Select(row => $"INSERT INTO {PositionName} {Values([row])}\nON DUPLICATE KEY UPDATE number = {row.Number}"));
+    /// <remarks>MySQL deprecates the function VALUES, and MariaDB lacks its successor.</remarks>
+    public override string Put(IEnumerable<(string Kind, string Number)> rows)
+    {
+        (string Kind, string Number)[] all = [.. rows];
+        string number = all is [var only]
+            ? only.Number
+            : $"CASE kind {string.Join(' ', all.Select(row => $"WHEN {row.Kind} THEN {row.Number}"))} END";
+        return $"INSERT INTO {PositionName} {Values(all)}\nON DUPLICATE KEY UPDATE number = {number}";
+    }
 
     /// <remarks>Oracle's driver does not notice USE, so this cannot wait for a sign of one.</remarks>
-    public override string RestoreDatabase(string session) =>
-        $"DO 0; USE `{session.Replace("`", "``", StringComparison.Ordinal)}`";
+    public override string? EndEffect(string session) =>
+        session is "" ? base.EndEffect(session) : $"{base.EndEffect(session)}; {Use(session)}";
+
+    public override string RestoreDatabase(string session) => $"DO 0; {Use(session)}";
+
+    private static string Use(string database) => $"USE `{database.Replace("`", "``", StringComparison.Ordinal)}`";
 }

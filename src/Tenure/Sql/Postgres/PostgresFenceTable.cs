@@ -57,6 +57,8 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
     /// <remarks>Only a transaction that can commit can set a savepoint. Both statements share one round trip.</remarks>
     public override string CommitIfIntact => "SAVEPOINT tenure;COMMIT";
 
+    public override string CommitAfterEffect => "COMMIT";
+
     public override string Raise => $"""
         SELECT {RaiseSettings};
         SELECT pg_advisory_xact_lock({Key("token")}) FROM {Name} WHERE scope = @scope AND number < @number;

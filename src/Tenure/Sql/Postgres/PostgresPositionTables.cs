@@ -38,9 +38,7 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
 
     public override string RequireEffect => "MOVE 0 IN tenure_tick";
 
-    public override string EndEffect => "CLOSE tenure_tick";
-
-    public override string CommitAfterEffect => "COMMIT";
+    public override string EndEffect(string session) => "CLOSE tenure_tick";
 
     public override string Append => $"""
         WITH advanced AS ({Advance} RETURNING scope, number)

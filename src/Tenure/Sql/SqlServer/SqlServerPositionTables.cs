@@ -35,7 +35,7 @@ internal sealed class SqlServerPositionTables(string fences) : PositionTables(fe
 
     public override string? BeginEffect => null;
 
-    public override string? EndEffect => null;
+    public override string? EndEffect(string session) => null;
 
     public override string CurrentUser => "SELECT QUOTENAME(USER_NAME())";
 

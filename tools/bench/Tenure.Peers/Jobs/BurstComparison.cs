@@ -10,6 +10,7 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
 {
     private const int Replicas = 3;
     private const int SecondsPerMinute = 60;
+    private const int MaxOverruns = 6;
 
     /// <summary>The counters include what a scheduler does this long before a tick.</summary>
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(2.5);
@@ -17,12 +18,17 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
     /// <summary>They also include what it does this long after the last effect.</summary>
     private static readonly TimeSpan After = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often a library has been too slow for a tick. Each time makes its later periods half as long again.</summary>
+    private readonly Dictionary<Library, int> _overruns = [];
+
     public async Task<string> RunAsync(Scheduler[] schedulers, int runs)
     {
         List<Burst> bursts = [];
         for (int run = 0; run < runs; run++)
         {
-            foreach (Scheduler scheduler in schedulers) bursts.AddRange(await MeasureRunAsync(scheduler));
+            // Each run begins with another scheduler, so that none always follows the same.
+            for (int turn = 0; turn < schedulers.Length; turn++)
+                bursts.AddRange(await MeasureRunAsync(schedulers[(run + turn) % schedulers.Length]));
         }
 
         return Table(
@@ -41,18 +47,25 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
         ];
     }
 
-    /// <summary>A burst that takes longer runs into the next tick, which ends the comparison.</summary>
-    private int MaxMillisecondsPerJob(Scheduler scheduler) => scheduler switch
-    {
-        { Library: Library.Hangfire } => 50,
-        { Library: Library.Tenure, Release: null } when !server.IsMariaDb => 11,
-        _ => 18,
-    };
-
+    /// <summary>Repeats a run whose start or first burst has run into the next tick.</summary>
     private async Task<Burst[]> MeasureRunAsync(Scheduler scheduler)
     {
-        DateTimeOffset first = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 13 + (jobs / 500));
-        int period = 5 + (jobs * MaxMillisecondsPerJob(scheduler) / 1000);
+        while (true)
+        {
+            int overruns = _overruns.GetValueOrDefault(scheduler.Library);
+            if (await TryMeasureRunAsync(scheduler, stretch: Math.Pow(1.5, overruns)) is { } bursts) return bursts;
+            if (overruns == MaxOverruns) throw new TimeoutException($"{scheduler} was not ready for a tick, even with long periods.");
+            Console.Error.WriteLine($"{scheduler} was not ready for a tick. The run is repeated with a longer period.");
+            _overruns[scheduler.Library] = overruns + 1;
+        }
+    }
+
+    private async Task<Burst[]?> TryMeasureRunAsync(Scheduler scheduler, double stretch)
+    {
+        int lead = (int)(stretch * (13 + (jobs / 500)));
+        DateTimeOffset first = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + lead);
+        int millisecondsPerJob = scheduler.Library == Library.Hangfire ? 50 : 15;
+        int period = (int)(stretch * (5 + (jobs * millisecondsPerJob / 1000)));
 
         // An expression can list two seconds of each minute, or one second of two minutes.
         bool isShort = period <= SecondsPerMinute / 2;
@@ -60,7 +73,9 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
         string cron = isShort ? $"{first.Second},{second.Second} * * * * ?" : $"{first.Second} {first.Minute},{second.Minute} * * * ?";
         using ReplicaGroup group = new(server, scheduler, cancellationToken);
         await group.StartAsync(Replicas, new Workload(jobs, cron) { Workers = 10, PoolSize = 20 });
-        Burst[] bursts = [await MeasureTickAsync(group, first, number: 1), await MeasureTickAsync(group, second, number: 2)];
+        if (await MeasureTickAsync(group, first, number: 1) is not { } cold) return null;
+        if (await MeasureTickAsync(group, second, number: 2) is not { } warm) return null;
+        Burst[] bursts = [cold, warm];
 
         const string Whole = "SELECT count(*) FROM (SELECT job FROM effects GROUP BY job, tick HAVING count(*) = 2) AS whole";
         double[] counts = (await group.QueryAsync($"SELECT count(*), ({Whole}) FROM starts"))[0];
@@ -69,10 +84,11 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
             : throw new InvalidOperationException($"{scheduler}: {counts[0]} runs, and {counts[1]} ticks with one effect.");
     }
 
-    private async Task<Burst> MeasureTickAsync(ReplicaGroup group, DateTimeOffset due, int number)
+    /// <summary>Returns null if the tick is too near already.</summary>
+    private async Task<Burst?> MeasureTickAsync(ReplicaGroup group, DateTimeOffset due, int number)
     {
         TimeSpan wait = due - Before - DateTimeOffset.UtcNow;
-        if (wait < TimeSpan.Zero) throw new TimeoutException($"{group.Scheduler} was not ready for its tick {number}.");
+        if (wait < TimeSpan.Zero) return null;
         await Task.Delay(wait, cancellationToken);
         double[] before = await CountAsync();
         await Task.Delay(Before, cancellationToken);

@@ -4,7 +4,7 @@ using static Tenure.Peers.Markdown;
 namespace Tenure.Peers.Jobs;
 
 /// <summary>
-/// Compares schedulers on one PostgreSQL server. Each part returns a Markdown table. Its rows run at the same time, so
+/// Compares schedulers on one database server. Each part returns a Markdown table. Its rows run at the same time, so
 /// that they share the machine's conditions, unless each needs the whole machine. Ticks are whole seconds.
 /// </summary>
 internal sealed class JobComparison(
@@ -73,7 +73,7 @@ internal sealed class JobComparison(
 
         // One job ticks in each second, and each is idle for long enough that a set releases its lease.
         const int Jobs = 6;
-        Workload workload = new(Jobs, [.. Enumerable.Range(0, Jobs).Select(second => EverySeconds(Jobs, second))]);
+        Workload workload = new(Jobs, [.. Enumerable.Range(0, Jobs).Select(second => EverySeconds(Jobs, second))]) { HasFaults = true };
         await StartAsync(schedulers, replicas: 3, _ => workload);
 
         // The groups' faults come at different moments, because each restart takes CPU time.
@@ -89,10 +89,10 @@ internal sealed class JobComparison(
     private async Task<double[]> CountEffectsAsync(ReplicaGroup group, int shift, int faults)
     {
         const string Effects = """
-            (SELECT count(*) FILTER (WHERE half = 1) AS effects, count(*) FILTER (WHERE half = 2) AS completed
-            FROM generate_series($1, $2, '1 s') AS planned
-            LEFT JOIN effects ON tick = planned GROUP BY planned) AS ticks
+            (SELECT count(CASE half WHEN 1 THEN 1 END) AS effects, count(CASE half WHEN 2 THEN 1 END) AS completed
+            FROM effects WHERE tick BETWEEN $1 AND $2 GROUP BY tick) AS ticks
             """;
+        int ticks = faults * TicksPerFault;
         DateTimeOffset first = Soon.AddSeconds(shift);
         for (int fault = 0; fault < faults; fault++)
         {
@@ -100,14 +100,15 @@ internal sealed class JobComparison(
                 first.AddSeconds(fault * TicksPerFault), Faults[(fault + shift) % Faults.Length], (FaultPoint)(fault % 3));
         }
 
-        DateTimeOffset last = first.AddSeconds((faults * TicksPerFault) - 1);
+        DateTimeOffset last = first.AddSeconds(ticks - 1);
         await DelayUntilAsync(last);
-        await group.WaitUntilAsync(TakeoverTimeout, $"SELECT min(effects) > 0 FROM {Effects}", first, last);
+        await group.WaitUntilAsync(TakeoverTimeout, $"SELECT count(*) >= {ticks} FROM {Effects}", first, last);
         // A scheduler that was behind may still repeat the run of its last fault, or have a paused replica.
-        await group.WaitUntilAsync(TakeoverTimeout, "SELECT max(occurred) < now() - $1 FROM faults", ReplicaGroup.Pause * 2);
-        if (await group.QueryAsync("SELECT 1 FROM effects WHERE tick <> date_trunc('second', tick)") is not [])
+        string sinceFault = $"{server.Seconds("now()")} - {server.Seconds("max(occurred)")}";
+        await group.WaitUntilAsync(TakeoverTimeout, $"SELECT {sinceFault} > {ReplicaGroup.Pause.TotalSeconds * 2} FROM faults");
+        if (await group.QueryAsync($"SELECT 1 FROM effects WHERE {server.Seconds("tick")} % 1 <> 0") is not [])
             throw new InvalidOperationException($"{group.Scheduler}: an effect belongs to no planned tick.");
-        if (group.Scheduler.IsTenure)
+        if (group.Scheduler.IsTenure && !server.IsMySql)
         {
             double[] counts = (await group.QueryAsync("SELECT sum(token), (SELECT count(*) FROM starts) FROM tenure_election"))[0];
             Console.Error.WriteLine($"{group.Scheduler}: {counts[0]} leaderships for {counts[1]} runs.");
@@ -115,11 +116,11 @@ internal sealed class JobComparison(
 
         return (await group.QueryAsync(
             $"""
-            SELECT count(*),
-                (SELECT count(occurred) FROM faults WHERE signal = $3), (SELECT count(occurred) FROM faults WHERE signal = $4),
-                (SELECT count(occurred) FROM faults WHERE signal = $5),
-                count(*) FILTER (WHERE effects = 0), count(*) FILTER (WHERE effects <> completed),
-                count(*) FILTER (WHERE effects = 1 AND completed = 1), count(*) FILTER (WHERE effects > 1)
+            SELECT {ticks},
+                (SELECT count(occurred) FROM faults WHERE kind = $3), (SELECT count(occurred) FROM faults WHERE kind = $4),
+                (SELECT count(occurred) FROM faults WHERE kind = $5),
+                {ticks} - count(CASE WHEN effects > 0 THEN 1 END), count(CASE WHEN effects <> completed THEN 1 END),
+                count(CASE WHEN effects = 1 AND completed = 1 THEN 1 END), count(CASE WHEN effects > 1 THEN 1 END)
             FROM {Effects}
             """,
             first, last, (int)Signal.Kill, (int)Signal.Stop, (int)Signal.Terminate))[0];
@@ -260,7 +261,8 @@ internal sealed class JobComparison(
         ];
     }
 
-    private bool TakesPart(Scheduler scheduler) => scheduler.IsTenure || !settings.IsAlone;
+    private bool TakesPart(Scheduler scheduler) =>
+        scheduler.IsTenure || !(settings.IsAlone || (server.IsMySql && scheduler.Library == Library.Hangfire));
 
     private ReplicaGroup[] Add(IEnumerable<Scheduler> schedulers)
     {

@@ -5,7 +5,7 @@ namespace Tenure.Peers.Jobs;
 internal sealed record JobSettings(string[] Parts, int? Size = null)
 {
     public const string Usage = "jobs [effects [FAULTS] | delay [TICKS] | takeover [KILLS] | idle [JOBS] | many [COUNT] "
-        + "| burst [JOBS] [--runs N] [--all] [--mariadb]] [--alone] [--pgbouncer] [--release FOLDER]";
+        + "| burst [JOBS] [--runs N] [--all]] [--mariadb | --mysql MYSQLD | --pgbouncer] [--alone] [--release FOLDER]";
 
     /// <summary>Whether to leave out the peers.</summary>
     public bool IsAlone { get; init; }
@@ -14,6 +14,11 @@ internal sealed record JobSettings(string[] Parts, int? Size = null)
     public bool HasAll { get; init; }
 
     public bool UsesMariaDb { get; init; }
+
+    /// <summary>The server program of MySQL, if that is the database.</summary>
+    public string? MySql { get; init; }
+
+    public bool IsMySql => UsesMariaDb || MySql is not null;
 
     public bool UsesPooler { get; init; }
 
@@ -35,10 +40,11 @@ internal sealed record JobSettings(string[] Parts, int? Size = null)
 
     private JobSettings? With(string[] flags) => flags switch
     {
-        [] => UsesMariaDb && (Parts is not ["burst"] || UsesPooler || HasAll) ? null : this,
+        [] => IsMySql && (Parts is not ["burst" or "effects"] || UsesPooler || HasAll) ? null : this,
         ["--alone", .. var rest] => (this with { IsAlone = true }).With(rest),
         ["--all", .. var rest] => (this with { HasAll = true }).With(rest),
         ["--mariadb", .. var rest] => (this with { UsesMariaDb = true }).With(rest),
+        ["--mysql", var program, .. var rest] => (this with { MySql = program }).With(rest),
         ["--pgbouncer", .. var rest] => (this with { UsesPooler = true }).With(rest),
         ["--release", var folder, .. var rest] => (this with { Release = folder }).With(rest),
         ["--runs", var text, .. var rest] when Positive(text) is { } runs => (this with { Runs = runs }).With(rest),

@@ -16,25 +16,34 @@ internal enum FaultPoint
 /// The job, which is the same for all libraries. It stores its start, and inserts two rows as its effect. If a fault is
 /// planned for its tick, the first run of that tick sends the signal to its own process, so no fault misses its run.
 /// </summary>
-internal sealed class MeasuredJob(string connectionString, bool isMariaDb)
+internal sealed class MeasuredJob(string connectionString, bool isMySql, bool hasFaults)
 {
     public const string Tables = """
         CREATE TABLE starts (tick timestamptz, started timestamptz, process int);
-        CREATE TABLE faults (tick timestamptz PRIMARY KEY, signal int, point int, occurred timestamptz, process int);
+        CREATE TABLE faults (tick timestamptz PRIMARY KEY, kind int, point int, occurred timestamptz, process int);
         CREATE TABLE effects (tick timestamptz, job text, half int, written timestamptz DEFAULT clock_timestamp())
         """;
 
-    public const string MariaDbTables = """
+    public const string MySqlTables = """
         CREATE TABLE starts (tick datetime(6), started datetime(6), process int);
+        CREATE TABLE faults (tick datetime(6) PRIMARY KEY, kind int, point int, occurred datetime(6), process int);
         CREATE TABLE effects (tick datetime(6), job varchar(100), half int, written datetime(6) DEFAULT now(6))
         """;
 
     private const string Start = """
         WITH started AS (INSERT INTO starts VALUES ($1, $2, $3))
-        UPDATE faults SET occurred = clock_timestamp(), process = $3 WHERE tick = $1 AND occurred IS NULL RETURNING signal, point
+        UPDATE faults SET occurred = clock_timestamp(), process = $3 WHERE tick = $1 AND occurred IS NULL RETURNING kind, point
         """;
 
-    public DbDataSource Database { get; } = isMariaDb ? new MySqlDataSource(connectionString) : NpgsqlDataSource.Create(connectionString);
+    private const string MySqlStart = "INSERT INTO starts VALUES ($1, $2, $3)";
+
+    private const string MySqlStartWithFault = $"""
+        {MySqlStart};
+        UPDATE faults SET occurred = now(6), process = $3 WHERE tick = $1 AND occurred IS NULL;
+        SELECT kind, point FROM faults WHERE tick = $1 AND ROW_COUNT() > 0
+        """;
+
+    public DbDataSource Database { get; } = isMySql ? new MySqlDataSource(connectionString) : NpgsqlDataSource.Create(connectionString);
 
     /// <param name="job">The job's name.</param>
     /// <param name="tick">The planned instant.</param>
@@ -53,8 +62,8 @@ internal sealed class MeasuredJob(string connectionString, bool isMariaDb)
 
         async Task InsertAsync(DbTransaction transaction, int half)
         {
-            string text = $"INSERT INTO effects (tick, job, half) VALUES ({(isMariaDb ? "?, ?, ?" : "$1, $2, $3")})";
-            await using DbCommand insert = transaction.Connection!.CreateCommand().With(text, tick.ToUniversalTime(), job, half);
+            const string Text = "INSERT INTO effects (tick, job, half) VALUES ($1, $2, $3)";
+            await using DbCommand insert = transaction.Connection!.CreateCommand().With(Text, tick.ToUniversalTime(), job, half);
             insert.Transaction = transaction;
             await insert.ExecuteNonQueryAsync();
         }
@@ -81,7 +90,7 @@ internal sealed class MeasuredJob(string connectionString, bool isMariaDb)
 
     private async Task<(Signal, FaultPoint)?> StartAsync(DateTimeOffset tick, DateTimeOffset now)
     {
-        string text = isMariaDb ? "INSERT INTO starts VALUES (?, ?, ?)" : Start;
+        string text = !isMySql ? Start : hasFaults ? MySqlStartWithFault : MySqlStart;
         await using DbCommand start = Database.CreateCommand().With(text, tick.ToUniversalTime(), now, Environment.ProcessId);
         await using DbDataReader fault = await start.ExecuteReaderAsync();
         return await fault.ReadAsync() ? ((Signal)fault.GetInt32(0), (FaultPoint)fault.GetInt32(1)) : null;

@@ -20,7 +20,7 @@ internal static class Replica
 
     public static async Task<int> RunAsync(ReplicaSettings settings)
     {
-        _job = new MeasuredJob(settings.ConnectionString, settings.IsMariaDb);
+        _job = new MeasuredJob(settings.ConnectionString, settings.IsMySql, settings.Workload.HasFaults);
         Controls controls = settings.Scheduler.Library switch
         {
             Library.Tenure or Library.RunOnSchedule => await StartTenureAsync(settings),
@@ -80,7 +80,7 @@ internal static class Replica
 
     private static async Task ConnectAsync(LeaderElectionBuilder election, ReplicaSettings settings, bool hasFence)
     {
-        if (settings.IsMariaDb) election.UseSql(_job.Database);
+        if (settings.IsMySql) election.UseSql(_job.Database);
         else election.UsePostgres(settings.ConnectionString);
         if (settings.Scheduler.IsTuned) election.Configure(options => options.LeaseDuration = 2 * Second);
         if (!hasFence) return;
@@ -128,7 +128,7 @@ internal static class Replica
             async () => await scheduler.DeleteJob(new JobKey(Workload.Probe)));
 
         IPersistentStoreBuilder Connect(IPersistentStoreBuilder store) =>
-            settings.IsMariaDb ? store.UseMySqlConnector(settings.ConnectionString) : store.UsePostgres(settings.ConnectionString);
+            settings.IsMySql ? store.UseMySqlConnector(settings.ConnectionString) : store.UsePostgres(settings.ConnectionString);
     }
 
     private static Controls StartHangfire(ReplicaSettings settings)

@@ -30,13 +30,13 @@ internal sealed class ReplicaGroup(JobServer server, Scheduler scheduler, Cancel
     public async Task StartAsync(int replicas, Workload workload)
     {
         await QueryAsync(database: "", $"CREATE DATABASE {_database}", []);
-        await QueryAsync(server.IsMariaDb ? MeasuredJob.MariaDbTables : $"CREATE EXTENSION pg_stat_statements; {MeasuredJob.Tables}");
+        await QueryAsync(server.IsMySql ? MeasuredJob.MySqlTables : $"CREATE EXTENSION pg_stat_statements; {MeasuredJob.Tables}");
         _workload = workload;
         for (int replica = 0; replica < replicas; replica++) await AddReplicaAsync();
         if (!scheduler.IsTenure) return;
 
         // Tenure's host does not wait until its jobs are stored.
-        if (server.IsMariaDb)
+        if (server.IsMySql)
         {
             await ExpectAsync(
                 $"SELECT count(*) FROM information_schema.tables WHERE (table_schema, table_name) = ('{_database}', 'tenure_record')");
@@ -96,7 +96,7 @@ internal sealed class ReplicaGroup(JobServer server, Scheduler scheduler, Cancel
     private Task AddReplicaAsync()
     {
         string pooled = $"{server.ForReplicas};Database={_database};Maximum Pool Size={_workload.PoolSize}";
-        ReplicaSettings settings = new(scheduler, pooled, server.IsMariaDb, _workload, IsFirst: _replicas.Count == 0);
+        ReplicaSettings settings = new(scheduler, pooled, server.IsMySql, _workload, IsFirst: _replicas.Count == 0);
         ReleasedProgram? version = scheduler.Release ?? (_replicas.Count % 2 == 1 ? Beside : null);
         string assembly = version?.Assembly ?? typeof(Replica).Assembly.Location;
         _replicas.Add(new SupervisedReplica(settings, assembly, cancellationToken) { DeploymentDue = first => _ = DeployAsync(first) });

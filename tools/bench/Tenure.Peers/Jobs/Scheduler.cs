@@ -52,6 +52,9 @@ internal sealed record Workload(int Count, params string[] Crons)
     /// <summary>Whether one more job, which is added last, ticks every second until the benchmark pauses it.</summary>
     public bool HasProbe { get; init; }
 
+    /// <summary>Whether the job looks for a planned fault on MySQL, where that takes further statements.</summary>
+    public bool HasFaults { get; init; }
+
     /// <summary>The concurrent runs of one replica; null for the library's default.</summary>
     public int? Workers { get; init; }
 
@@ -66,4 +69,4 @@ internal sealed record Workload(int Count, params string[] Crons)
 
 /// <summary>What a replica is started with.</summary>
 /// <param name="IsFirst">Whether it must create the fence, or store a peer's jobs.</param>
-internal sealed record ReplicaSettings(Scheduler Scheduler, string ConnectionString, bool IsMariaDb, Workload Workload, bool IsFirst);
+internal sealed record ReplicaSettings(Scheduler Scheduler, string ConnectionString, bool IsMySql, Workload Workload, bool IsFirst);

@@ -41,11 +41,20 @@ internal abstract class PartitionStatements(string table)
     public virtual string? Marked => null;
 
     /// <summary>
-    /// Creates or raises the free rows of jobs, with their memberships, if the set <c>@scope</c> has a fence. It commits, and its
-    /// second result has those of their scopes that are not <see cref="Marked"/>. Null if each job needs its own raise.
+    /// Creates or raises the free rows of jobs, with their memberships, if the set <c>@scope</c> has a fence. It commits, and selects
+    /// as <c>scope</c> those of the jobs that are not <see cref="Marked"/>. Null if each job needs its own raise.
     /// Unless <c>@trusted</c> is true, it skips the jobs whose rows are missing or empty.
     /// </summary>
     public virtual string? RaiseJobs => null;
+
+    /// <summary>
+    /// Precedes <see cref="RaiseJobs"/>, which then only raises, if that could not look at rows without waiting for them. It selects
+    /// the jobs that qualify, and whether <see cref="AddJobs"/> must create their rows.
+    /// </summary>
+    public virtual string? FindJobs => null;
+
+    /// <summary>Creates the rows of jobs with their tokens, and their memberships, unless they exist. It does not commit.</summary>
+    public virtual string? AddJobs => null;
 
     /// <summary>The batch as a table with the name <c>wanted</c>.</summary>
     protected abstract string Wanted { get; }

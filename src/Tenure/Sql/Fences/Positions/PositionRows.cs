@@ -17,7 +17,8 @@ internal sealed class PositionRows(FenceRow fence)
     /// <summary>Whether the application began the transaction, and so may have prepared it.</summary>
     public bool HasJoined { get; set; }
 
-    private string? RestoreDatabase => _session is "" ? null : _tables.RestoreDatabase(_session);
+    /// <summary>Whether <see cref="LockClaimAsync"/> may have returned older values than those of the rows that it has locked.</summary>
+    public bool MayHaveReadOldSnapshot { get; private set; }
 
     /// <summary>Creates the tables, if this user may. The first statement that needs them reports it otherwise.</summary>
     public async Task TryCreateAsync(CancellationToken cancellationToken)
@@ -52,6 +53,7 @@ internal sealed class PositionRows(FenceRow fence)
         DbTransaction transaction, CancellationToken cancellationToken)
     {
         string? inSnapshot = transaction.IsolationLevel == IsolationLevel.Snapshot ? _tables.LockClaimInSnapshot : null;
+        MayHaveReadOldSnapshot = inSnapshot is not null || _tables.MayReadOldSnapshot;
         await using DbCommand command = Command(inSnapshot ?? _tables.LockClaim, transaction, ("@first", CommitHistory.NoTick));
         await using DbDataReader row = await command.ExecuteReaderAsync(cancellationToken);
         Dictionary<string, long> numbers = [];
@@ -110,7 +112,7 @@ internal sealed class PositionRows(FenceRow fence)
     /// <summary>Replaces a row's sign of a partial effect, and runs a last statement. It is not cancelled, because it may commit.</summary>
     public async Task EndEffectAsync(DbTransaction transaction, string kind, long seen, long next, string? last)
     {
-        string?[] statements = [_tables.EndEffect, RestoreDatabase, _tables.ReplaceAfterWork, last];
+        string?[] statements = [_tables.EndEffect(_session), _tables.ReplaceAfterWork, last];
         await using DbCommand command = Command(
             string.Join(";\n", statements.OfType<string>()),
             transaction,
@@ -120,7 +122,7 @@ internal sealed class PositionRows(FenceRow fence)
 
     /// <summary>Follows a work that failed, so that the connection's next attempt finds the same position.</summary>
     public Task RestoreDatabaseAsync(DbTransaction transaction) =>
-        RestoreDatabase is { } statement ? UndoAsync(transaction, statement) : Task.CompletedTask;
+        _session is not "" && _tables.RestoreDatabase(_session) is { } statement ? UndoAsync(transaction, statement) : Task.CompletedTask;
 
     public async Task<long> AppendAsync(DbTransaction transaction, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {

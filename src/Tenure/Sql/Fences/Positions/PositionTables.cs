@@ -85,12 +85,6 @@ internal abstract class PositionTables(string fences)
     /// <summary>Fails like <see cref="EndEffect"/>, but changes nothing; null if no statement does that.</summary>
     public virtual string? RequireEffect => null;
 
-    /// <summary>Follows the work of a tick, and fails unless the transaction is still that of <see cref="BeginEffect"/>.</summary>
-    public virtual string? EndEffect => "RELEASE SAVEPOINT tenure_tick";
-
-    /// <summary>Replaces <see cref="FenceTable.CommitIfIntact"/> after <see cref="EndEffect"/>, if that has made the check.</summary>
-    public virtual string? CommitAfterEffect => null;
-
     /// <summary>Advances the log's position, inserts an entry there, and selects its number.</summary>
     public virtual string Append => $"{Advance};\n{InsertEntry};\n{Read}";
 
@@ -148,10 +142,14 @@ internal abstract class PositionTables(string fences)
         ON CONFLICT (scope, kind) DO UPDATE SET number = excluded.number
         """;
 
+    /// <summary>Follows the work of a tick, and fails unless the transaction is still that of <see cref="BeginEffect"/>.</summary>
+    /// <param name="session">The value of <see cref="AndSession"/> before the work; empty if there is none.</param>
+    public virtual string? EndEffect(string session) => "RELEASE SAVEPOINT tenure_tick";
+
     public string Grant(string user) =>
         $"GRANT SELECT, INSERT, UPDATE ON {PositionName} TO {user}; GRANT SELECT, INSERT, DELETE ON {LogName} TO {user}";
 
-    /// <summary>Undoes a work's USE, which no rollback does; null if the database needs no such statement.</summary>
+    /// <summary>Undoes the USE of a work that has failed, which no rollback does; null if the database needs no such statement.</summary>
     /// <param name="session">The value of <see cref="AndSession"/> before the work.</param>
     public virtual string? RestoreDatabase(string session) => null;
 

@@ -268,10 +268,12 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         DbTransaction transaction, Replacement[] replaced, List<(string, long)> rows, CancellationToken cancellationToken)
     {
         string? beginEffect = row.OwnsTransaction ? row.Table.Positions.BeginEffect : null;
-        if (!row.Table.Positions.MayReadOldSnapshot)
+        if (!_positions.MayHaveReadOldSnapshot)
         {
             foreach ((string kind, _, long next) in replaced) rows.Add((kind, next));
-            return await _positions.PutAsync(transaction, rows, beginEffect, cancellationToken) == rows.Count;
+
+            // MySQL counts a changed row twice.
+            return await _positions.PutAsync(transaction, rows, beginEffect, cancellationToken) >= rows.Count;
         }
 
         foreach ((string kind, long seen, long next) in replaced)
