@@ -95,7 +95,7 @@ internal sealed class LeaseWatch(ElectionContext context, Leases leases, LeaseOb
     {
         if (failed is KubernetesException { Code: HttpStatusCode.Forbidden, IsTransient: false })
         {
-            if (!_isRefused) context.Logger.WatchRefused(context.Name, failed.Message);
+            if (!_isRefused) context.OncePerHost(context.Logger).WatchRefused(context.Name, failed.Message);
             _isRefused = true;
             return;
         }

@@ -137,6 +137,6 @@ internal sealed class ElectionClient : IDisposable
 
     private void LogPoolerOnce()
     {
-        if (Interlocked.Exchange(ref _hasLoggedPooler, 1) == 0) _context.OncePerFamily(_context.Log).NothingToHear();
+        if (Interlocked.Exchange(ref _hasLoggedPooler, 1) == 0) _context.OncePerHost(_context.Log).NothingToHear();
     }
 }

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -6,6 +8,11 @@ namespace Tenure;
 /// <summary>What all parts of one candidate share: its backend, its campaigns and its work.</summary>
 internal sealed class ElectionContext(string name, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger)
 {
+    /// <summary>A backend of the user's may name each record in its warnings. Beyond this many, they can repeat.</summary>
+    private const int MaxSettings = 100;
+
+    private static readonly ConditionalWeakTable<ILogger, ConcurrentDictionary<(int Event, string Setting), bool>> SettingsByLogger = [];
+
     /// <summary>The election's name.</summary>
     public string Name => name;
 
@@ -61,9 +68,20 @@ internal sealed class ElectionContext(string name, LeaderElectionOptions options
     };
 
     /// <summary>
-    /// Returns the log for a lasting condition, such as a server's setting. Each short-lived candidate finds it again,
+    /// Returns the log for a lasting condition of one election. Each short-lived candidate finds it again,
     /// so all but the first of a family write it at Debug.
     /// </summary>
     public ILogger OncePerFamily(ILogger log) =>
         IsShortLived ? new RepeatLog(log, eventId => Family.IsFirstReport(eventId.Id)) : log;
+
+    /// <summary>
+    /// Returns the log for a setting of the service. Each election, seat and claim finds it again, so all but the first that
+    /// share a logger, as those of a host do, write it at Debug.
+    /// </summary>
+    public ILogger OncePerHost(ILogger log, string setting = "") => new RepeatLog(log, eventId =>
+    {
+        ConcurrentDictionary<(int, string), bool> reported = SettingsByLogger.GetOrCreateValue(logger);
+        if (reported.Count >= MaxSettings) reported.Clear();
+        return reported.TryAdd((eventId.Id, setting), true);
+    });
 }

@@ -191,6 +191,23 @@ public sealed class MariaDbTableTests(MariaDatabase database) : MySqlTableContra
 {
     private readonly MariaDatabase _database = database;
 
+    /// <summary>By default, the binary log is off and <c>sync_binlog</c> is 0. Only the tests' own setting is at fault.</summary>
+    [SkippableFact]
+    public async Task The_elections_of_a_host_warn_once_and_not_of_a_binary_log_that_is_off()
+    {
+        using LineLog log = new(LogLevel.Debug), ofOtherHost = new(LogLevel.Debug);
+
+        foreach (LineLog each in (LineLog[])[log, log, log, ofOtherHost])
+            await (await CampaignAsync(await CandidateAsync(log: each))).DisposeAsync();
+
+        await Eventually.IsTrueAsync("all have checked", () => Findings(log).Length >= 3 && Findings(ofOtherHost).Length > 0);
+        Findings(log).Select(line => line.Level).Order().ShouldBe([LogLevel.Debug, LogLevel.Debug, LogLevel.Warning]);
+        Findings(log).ShouldAllBe(line => line.Text.Contains("innodb_flush_log_at_trx_commit is 2"));
+        Findings(ofOtherHost).ShouldHaveSingleItem().Level.ShouldBe(LogLevel.Warning);
+
+        static LineLog.Line[] Findings(LineLog log) => [.. log.Lines.Where(line => line.Event.Name == "StoreUnsafe")];
+    }
+
     /// <summary>The server has the setting of a Galera node, but no cluster.</summary>
     [SkippableFact]
     public async Task A_node_of_Galera_is_refused()

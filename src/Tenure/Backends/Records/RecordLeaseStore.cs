@@ -71,7 +71,8 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
         // Siblings may check at the same time, and only one of them reports.
         if (!_checks.TryMarkSettingsChecked()) return await ReadAsync(cancellationToken);
         if (first.Record is null && WaitsIfMissing) _context.Log.RecordMissing(_context.Name, Client.Name);
-        foreach (string warning in warnings) _context.Log.StoreUnsafe(_context.Name, Client.Name, OneLine.Of(warning));
+        foreach (string warning in warnings)
+            _context.OncePerHost(_context.Log, warning).StoreUnsafe(_context.Name, Client.Name, OneLine.Of(warning));
         return await ReadAsync(cancellationToken);
     }
 

@@ -43,7 +43,8 @@ internal sealed class ZooKeeperElectionSession(
 
         TimeSpan granted = Session.Ticket.Timeout;
         TimeSpan requested = context.Options.LeaseDuration;
-        if (granted != requested) SetupLog.ZooKeeperTimeoutDiffers(context.Name, granted, requested);
+        if (granted != requested)
+            context.OncePerHost(context.Logger, $"{granted} {requested}").ZooKeeperTimeoutDiffers(context.Name, granted, requested);
         return _lease.Grant(requestedAt);
     }
 
