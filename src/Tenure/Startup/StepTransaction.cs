@@ -37,8 +37,8 @@ internal sealed class StepTransaction : IEffect
     /// <summary>Returns null unless the token is that of a data step.</summary>
     public static StepTransaction? Of(FencingToken token) => token.Hosted?.Features.Find<StepTransaction>();
 
-    public static async Task<bool> IsDoneAsync(FenceRow row, string version, CancellationToken cancellationToken) =>
-        (await new PositionRows(row).ReadAllAsync(transaction: null, cancellationToken)).GetValueOrDefault(KindOf(version)) == Done;
+    public static Task<bool> IsDoneAsync(FenceRow row, string version, CancellationToken cancellationToken) =>
+        new PositionRows(row).HasCommittedAsync(KindOf(version), Done, cancellationToken);
 
     /// <summary>Runs the work unless its version is stored. The caller commits.</summary>
     public async Task RunAsync(SqlFence fence, DbTransaction transaction, Func<Task> work, CancellationToken cancellationToken)

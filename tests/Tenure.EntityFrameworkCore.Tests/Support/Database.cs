@@ -13,6 +13,9 @@ public abstract class Database : IAsyncLifetime
         await shop.Database.EnsureCreatedAsync();
     });
 
+    /// <summary>The server of a database on MariaDB or MySQL, after its start.</summary>
+    public MySqlServer MySql => (MySqlServer)_server!;
+
     protected string ConnectionString => _server!.ConnectionString;
 
     public void Configure(DbContextOptionsBuilder options, bool retry = false) => UseProvider(TestContext.AllowMany(options), retry);
@@ -87,7 +90,7 @@ public sealed class PgBouncerDatabase : Database
 }
 
 /// <summary>MariaDB with MySqlConnector, through the build of Pomelo's provider for EF Core 10.</summary>
-public sealed class MariaDatabase : Database
+public class MariaDatabase : Database
 {
     protected override void UseProvider(DbContextOptionsBuilder options, bool retry) =>
         options.UseMySql(

@@ -25,6 +25,8 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
 
     public override string ReadAllAfterLock => $"{ReadAll} LOCK IN SHARE MODE";
 
+    public override string ReadCommitted => $"({ReadAll} AND kind = @kind LOCK IN SHARE MODE)";
+
     /// <remarks>A proxy sends a statement that begins with SELECT to a replica, whose lag would look like a restore.</remarks>
     public override string ReadLatest => $"({base.ReadLatest})";
 

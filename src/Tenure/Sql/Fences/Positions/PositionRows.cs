@@ -85,6 +85,16 @@ internal sealed class PositionRows(FenceRow fence)
         ReadByKindAsync(
             transaction is null ? _tables.ReadAllAsWriter : _tables.ReadAllAfterLock ?? _tables.ReadAll, transaction, cancellationToken);
 
+    /// <summary>Whether a row has a committed number. Only a row that seems to have it is locked, so no running work delays this.</summary>
+    public async Task<bool> HasCommittedAsync(string kind, long number, CancellationToken cancellationToken)
+    {
+        if ((await ReadAllAsync(transaction: null, cancellationToken)).GetValueOrDefault(kind) != number) return false;
+        if (_tables.ReadCommitted is not { } query) return true;
+        await using DbCommand command = Command(query, transaction: null, ("@kind", kind));
+        await using DbDataReader row = await command.ExecuteReaderAsync(cancellationToken);
+        return await row.ReadAsync(cancellationToken) && row.GetInt64(1) == number;
+    }
+
     /// <summary>Returns the rows of the last tick and its transaction, without a lock.</summary>
     public Task<Dictionary<string, long>> ReadLatestAsync(DbTransaction? transaction, CancellationToken cancellationToken) =>
         ReadByKindAsync(_tables.ReadLatest, transaction, cancellationToken);

@@ -77,6 +77,9 @@ internal abstract class PositionTables(string fences)
     /// <summary><see cref="ReadAll"/> after a lock, without taking the work's snapshot; null if the same statement serves.</summary>
     public virtual string? ReadAllAfterLock => null;
 
+    /// <summary>Reads the row <c>@kind</c> after its writer has ended; null if <see cref="ReadAllAsWriter"/> sees only commits.</summary>
+    public virtual string? ReadCommitted => null;
+
     public virtual string ReadLatest => $"{ReadAll} AND kind IN ('{TickKind}', '{TransactionKind}')";
 
     /// <summary>Precedes the work of a tick; null if the driver notices every end of a transaction.</summary>
