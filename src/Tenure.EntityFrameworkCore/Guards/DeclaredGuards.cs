@@ -26,7 +26,7 @@ internal sealed class DeclaredGuards(DbContext context, List<GuardedTable> table
         DbConnection connection, DbTransaction? transaction, bool needsTables, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        List<string> missing = [], hidden = [], withoutRollback = [];
+        List<string> missing = [], hidden = [], withoutRollback = [], orphaned = [];
         foreach (GuardedTable guarded in tables)
         {
             string name = guarded.Table.DisplayName();
@@ -35,9 +35,10 @@ internal sealed class DeclaredGuards(DbContext context, List<GuardedTable> table
             if (state == GuardState.Hidden) hidden.Add(name);
             if (state == GuardState.Missing && (needsTables || await HasTableAsync(guard))) missing.Add(name);
             if (await HasRowAsync(Provider.Guards.FindWithoutRollback(guard.Table))) withoutRollback.Add(name);
+            if (await HasRowAsync(Provider.Guards.FindLostCreator(guard))) orphaned.Add(name);
         }
 
-        return (Describe(Provider.DatabaseName(connection), missing, withoutRollback), hidden);
+        return (Describe(Provider.DatabaseName(connection), missing, withoutRollback, orphaned), hidden);
 
         Task<bool> HasTableAsync(TableGuard guard) =>
             HasRowAsync(Provider.Guards.FindTable(guard with { Writers = [] }));
@@ -46,12 +47,18 @@ internal sealed class DeclaredGuards(DbContext context, List<GuardedTable> table
             query is not null && await connection.ReadValueAsync(query, transaction, cancellationToken) is not null;
     }
 
-    private string? Describe(string database, List<string> missing, List<string> withoutRollback)
+    private string? Describe(string database, List<string> missing, List<string> withoutRollback, List<string> orphaned)
     {
         if (withoutRollback.Count > 0)
         {
             return $"{Declares(withoutRollback)} stores that with an engine that cannot roll back, such as MyISAM, "
                 + "Aria or MEMORY. A retry would repeat its writes. Convert it with ALTER TABLE name ENGINE = InnoDB.";
+        }
+
+        if (orphaned.Count > 0)
+        {
+            return $"{Declares(orphaned)} runs it as a user that no longer exists, so each write fails. "
+                + "Call Database.CreateGuardsAsync() once, as a user that will stay.";
         }
 
         if (missing.Count == 0) return null;

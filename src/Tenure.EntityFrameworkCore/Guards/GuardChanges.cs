@@ -46,6 +46,12 @@ internal sealed class GuardChanges
     public IEnumerable<StoreObjectIdentifier> Unguarded =>
         Removed.SelectMany(NamesOf).Except(Added.Concat(Kept).Select(guarded => guarded.Table));
 
+    /// <summary>The tables that lose their guard, and are not dropped.</summary>
+    public IEnumerable<StoreObjectIdentifier> Freed => Unguarded.Except(Others.OfType<DropTableOperation>().Select(TableOf));
+
+    /// <summary>The tables of fences that no earlier guard uses.</summary>
+    public IEnumerable<string> NewFences => Added.Select(added => added.Rule.Fences).Except(Before.Select(old => old.Rule.Fences));
+
     public static StoreObjectIdentifier TableOf(ITableMigrationOperation operation) =>
         StoreObjectIdentifier.Table(operation.Table, operation.Schema);
 
@@ -76,9 +82,9 @@ internal sealed class GuardChanges
         let options = new SqlFenceOptions { Table = table.Rule.Fences }
         from writer in table.Rule.Writers
         let fence = writer.IsGroup ? SqlFence.ForGroup(writer.Name, options) : new SqlFence(writer.Name, options)
-        select Before.Any(old => old.Rule.Fences == options.Table)
-            ? $"{database.Fences(options.Table).Add(FenceRow.KeyOf(writer.Name, writer.IsGroup))};"
-            : fence.ProvisionScript(database.Dialect));
+        select NewFences.Contains(options.Table)
+            ? fence.ProvisionScript(database.Dialect)
+            : $"{database.Fences(options.Table).Add(FenceRow.KeyOf(writer.Name, writer.IsGroup))};");
 
     /// <summary>Whether a rename frees the name and another table takes it. Each keeps its own triggers then.</summary>
     private bool PassesOn(StoreObjectIdentifier name) =>

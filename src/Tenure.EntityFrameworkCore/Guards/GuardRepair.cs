@@ -5,26 +5,34 @@ namespace Tenure.EntityFrameworkCore;
 
 /// <summary>Checks the guards while a migration runs, and creates those that it has destroyed.</summary>
 /// <param name="database">The kind of database.</param>
+/// <param name="plan">What the migration's own commands do about guards.</param>
 /// <param name="during">The guards until the last command. A table gets the first that fits.</param>
 /// <param name="after">The guards after the last command.</param>
 /// <param name="presumed">Further guards, which count only if the database has them before the first command.</param>
 internal sealed class GuardRepair(
-    SqlProvider database, List<TableGuard> during, List<TableGuard> after, List<TableGuard> presumed)
+    SqlProvider database, GuardPlan plan, List<TableGuard> during, List<TableGuard> after, List<TableGuard> presumed)
 {
     private List<TableGuard>? _found;
 
     /// <summary>Whether raw SQL may have committed a part of what EF Core takes for one transaction.</summary>
     public bool HasRawCommits { get; init; }
 
-    public async Task PrepareAsync(IRelationalConnection connection, CancellationToken cancellationToken) =>
-        _found ??= await presumed.ToAsyncEnumerable()
+    /// <summary>Acts only before the first command.</summary>
+    /// <exception cref="FenceException">The user may not change the guards.</exception>
+    public async Task PrepareAsync(IRelationalConnection connection, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        if (_found is not null) return;
+        await database.Guards.RequireRightsAsync(connection.DbConnection, TransactionOf(connection), plan, cancellationToken);
+        _found = await presumed.ToAsyncEnumerable()
             .Where((guard, token) => ExistsAsync(connection, guard, token)).ToListAsync(cancellationToken);
+    }
 
     /// <remarks>It is not cancelled, because the command before it may have committed.</remarks>
     public async Task RunAsync(IRelationalConnection connection, bool isAtEnd)
     {
         CallerContext.Leave();
-        foreach (var ofTable in (isAtEnd ? after : during).Concat(_found ?? []).GroupBy(guard => guard.Table))
+        foreach (var ofTable in (isAtEnd ? after : during).Concat(_found!).GroupBy(guard => guard.Table))
         {
             List<TableGuard> fitting = [];
             foreach (TableGuard guard in ofTable)
@@ -43,7 +51,8 @@ internal sealed class GuardRepair(
     {
         CallerContext.Leave();
         bool willRollBack = connection.CurrentTransaction is not null && !database.CommitsEachSchemaChange;
-        if (willRollBack && !HasRawCommits) return;
+        bool hasBegun = _found is not null;
+        if (!hasBegun || (willRollBack && !HasRawCommits)) return;
         try
         {
             // The rollback would undo the repair.

@@ -21,6 +21,10 @@ internal sealed class GuardedMigration(
 
     private bool IsScript => options.HasFlag(MigrationsSqlGenerationOptions.Script);
 
+    private bool IsIdempotent => options.HasFlag(MigrationsSqlGenerationOptions.Idempotent);
+
+    private IEnumerable<GuardedTable> Created => changes.Added.Union(changes.Kept.Where(IsRecreated));
+
     /// <param name="model">The model after the migration.</param>
     /// <param name="presumed">The guards that the database may have, if the migration has no model.</param>
     public List<MigrationCommand> Generate(IModel? model, List<GuardedTable> presumed)
@@ -33,7 +37,7 @@ internal sealed class GuardedMigration(
         AddGuardChanges(commands);
         if (!IsScript) return WithChecks(commands, checkpoints, presumed);
         bool mayLoseGuards = hasReleases || changes.RawSql.Any() || changes.Kept.Any(IsRecreated);
-        return mayLoseGuards ? [.. WithRestores(commands, checkpoints)] : commands;
+        return [.. CheckOfRights(), .. mayLoseGuards ? WithRestores(commands, checkpoints) : commands];
     }
 
     /// <summary>A column that becomes required gets its default value by an update.</summary>
@@ -93,7 +97,7 @@ internal sealed class GuardedMigration(
         // If only the case or the schema of a name has changed, its triggers may have the names of the new ones.
         List<StoreObjectIdentifier> alike = late.FindAll(table =>
             changes.Added.Any(added => added.Table.Name.Equals(table.Name, StringComparison.OrdinalIgnoreCase)));
-        IEnumerable<string> creations = changes.Added.Union(changes.Kept.Where(IsRecreated)).Select(Create);
+        IEnumerable<string> creations = Created.Select(Create);
         commands.InsertRange(
             PlaceOfCreations(commands),
             Commands([.. changes.Provision(_database), .. alike.Select(Drop), .. creations]));
@@ -124,6 +128,7 @@ internal sealed class GuardedMigration(
     {
         GuardRepair repair = new(
             _database,
+            new GuardPlan([.. Created.Select(InSql)], [.. changes.Freed.Select(InSql)], [.. changes.NewFences]),
             during: [.. changes.During.Select(InSql)],
             after: [.. changes.Kept.Concat(changes.Added).Select(InSql)],
             presumed.ConvertAll(InSql))
@@ -132,6 +137,12 @@ internal sealed class GuardedMigration(
         };
         return commands.ConvertAll<MigrationCommand>(command =>
             new CheckedCommand(command, repair, checkpoints.Contains(command), isLast: command == commands[^1]));
+    }
+
+    private IEnumerable<MigrationCommand> CheckOfRights()
+    {
+        bool createsGuards = Created.Any() || changes.Kept.Any(MayBeRemoved);
+        return createsGuards || changes.Removed.Count > 0 ? Commands([Guards.RequireRightsInScript(createsGuards, IsIdempotent)]) : [];
     }
 
     /// <summary>A script that cannot check a guard creates it again if raw SQL may have removed it.</summary>
@@ -145,15 +156,15 @@ internal sealed class GuardedMigration(
             .SelectMany(command =>
                 Commands(checkpoints.Contains(command) ? during : [], command.TransactionSuppressed).Prepend(command))
             .Concat(Commands(after));
-
-        bool MayBeRemoved(GuardedTable guarded) => changes.RawSql.Any(sql =>
-            SchemaText.MayRemoveTriggers(sql) && SchemaText.Mentions(sql, guarded.Table.Name));
     }
+
+    private bool MayBeRemoved(GuardedTable guarded) =>
+        changes.RawSql.Any(sql => SchemaText.MayRemoveTriggers(sql) && SchemaText.Mentions(sql, guarded.Table.Name));
 
     private string Create(GuardedTable guarded)
     {
         TableGuard guard = InSql(guarded);
-        if (options.HasFlag(MigrationsSqlGenerationOptions.Idempotent))
+        if (IsIdempotent)
         {
             // Without a connection, only the provider's options name the server.
             IEnumerable<string> logged =

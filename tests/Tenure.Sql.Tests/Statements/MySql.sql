@@ -131,7 +131,13 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
     AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)
 
 -- MySqlGuards (literal)
-EXECUTE IMMEDIATE
+CREATE on
+
+-- MySqlGuards (literal)
+SELECT and INSERT on
+
+-- MySqlGuards (literal)
+SELECT on
 
 -- MySqlGuards (literal)
 SHOW CREATE TRIGGER
@@ -636,6 +642,14 @@ SET /*! @tenure_bypass */ = NULL;
 SELECT 1 FROM information_schema.triggers WHERE event_object_schema = DATABASE()
     AND trigger_name = 'tenure_the_table_the_change' AND event_object_table = 'the_table'
 
+-- MySqlGuards FindLostCreator
+SELECT 1 FROM information_schema.triggers
+WHERE event_object_schema = DATABASE() AND event_object_table = 'the_table'
+    AND LEFT(trigger_name, 7) = 'tenure_' AND definer LIKE '%@_%'
+    AND (SELECT COUNT(DISTINCT grantee) FROM information_schema.user_privileges) > 1
+    AND NOT EXISTS (SELECT 1 FROM information_schema.user_privileges
+        WHERE CAST(LOWER(REPLACE(grantee, '''', '')) AS binary) = CAST(LOWER(REPLACE(definer, '''', '')) AS binary))
+
 -- MySqlGuards FindTable
 SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'the_table' AND table_type <> 'VIEW'
 AND EXISTS (SELECT 1 FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = 'the_table' AND column_name = 'the_column')
@@ -648,6 +662,12 @@ SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SE
 (SELECT CAST(GROUP_CONCAT(DISTINCT event_object_table ORDER BY event_object_table SEPARATOR ', ') AS char)
 FROM information_schema.triggers WHERE event_object_schema = DATABASE() /*M! AND FALSE */
     AND LEFT(trigger_name, 7) = 'tenure_' AND RIGHT(action_statement, 4) = 'END;')
+
+-- MySqlGuards RequireRightsInScript
+DROP TRIGGER IF EXISTS tenure_guard_check;
+CREATE TABLE IF NOT EXISTS tenure_guard_check (id int PRIMARY KEY);
+EXECUTE IMMEDIATE 'CREATE TRIGGER tenure_guard_check BEFORE DELETE ON tenure_guard_check FOR EACH ROW DO 0';
+DROP TABLE tenure_guard_check;
 
 -- MySqlPartitionFenceTable Add
 INSERT IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0);
@@ -899,6 +919,9 @@ SELECT kind, number FROM the_fences_position WHERE scope = @scope LOCK IN SHARE 
 
 -- MySqlPositionTables ReadAllAsWriter
 (SELECT kind, number FROM the_fences_position WHERE scope = @scope)
+
+-- MySqlPositionTables ReadCommitted
+(SELECT kind, number FROM the_fences_position WHERE scope = @scope AND kind = @kind LOCK IN SHARE MODE)
 
 -- MySqlPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)

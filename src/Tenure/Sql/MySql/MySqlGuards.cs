@@ -8,7 +8,7 @@ namespace Tenure;
 /// session with the election's mark, which the next leader can end. Variables of the session are in executable comments,
 /// because the drivers would take them for parameters.
 /// </remarks>
-internal sealed class MySqlGuards : SqlGuards
+internal sealed partial class MySqlGuards : SqlGuards
 {
     /// <summary>The partition or job that the session has shown last. It only saves a search among all partitions.</summary>
     public const string Hint = "/*! @tenure_partition */";

@@ -6,6 +6,9 @@ namespace Tenure;
 /// <summary>Reports a guard that refuses the rightful leader, for example because Dapper writes outside the fenced transaction.</summary>
 internal static partial class GuardRefusals
 {
+    private const string CreatorFix = "If that user has created a guard, which runs as its creator, restore the user and its rights, "
+        + "or create the guards again as another user: see docs/fences/guards.md.";
+
     private static bool _isWatching;
 
     /// <summary>Such a write passes none of Tenure's code, so only the runtime sees its exception before the work catches it.</summary>
@@ -24,9 +27,14 @@ internal static partial class GuardRefusals
     public static void Report(FencingToken token, DbException error)
     {
         if (Refusal().Match(error.Message) is { Success: true } refusal) FailedWrites.Report(token, refusal.Value);
+        else if (LostCreator().Match(error.Message) is { Success: true } lost) FailedWrites.Report(token, $"{lost.Value}. {CreatorFix}");
     }
 
     /// <summary>The first line of each guard's message, which has none of the row's data.</summary>
     [GeneratedRegex(@"^.{0,150}( accepts only changes | is guarded: |Only (the leader of|an owner in|the row's owner in) ').*")]
     private static partial Regex Refusal();
+
+    /// <summary>The errors of MariaDB and MySQL for a trigger whose definer is gone, or has lost its rights.</summary>
+    [GeneratedRegex(@"^(The user specified as a definer \(.*\) does not exist|TRIGGER command denied to user .*)")]
+    private static partial Regex LostCreator();
 }

@@ -49,6 +49,17 @@ internal abstract class SqlGuards
     /// <summary>A query that returns a row if the guard has a trigger for the event, which is switched on.</summary>
     public abstract string Find(TableGuard guard, string change);
 
+    /// <summary>A query that returns a row if the user as whom the guard runs is gone; null if guards outlive their creator.</summary>
+    public virtual string? FindLostCreator(TableGuard guard) => null;
+
+    /// <summary>Precedes a migration that no rollback would undo, and that could not be repeated after a refusal half way.</summary>
+    /// <exception cref="FenceException">The user lacks a right that the plan needs.</exception>
+    public virtual Task RequireRightsAsync(
+        DbConnection connection, DbTransaction? transaction, GuardPlan plan, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary><see cref="RequireRightsAsync"/> for the database's own client; null if a failed script is rolled back.</summary>
+    public virtual string? RequireRightsInScript(bool createsGuards, bool isIdempotent) => null;
+
     public async Task<GuardState> ReadStateAsync(
         DbConnection connection, DbTransaction? transaction, TableGuard guard, CancellationToken cancellationToken)
     {
