@@ -118,6 +118,24 @@ public sealed class SqlClientTests
         (await SqlFence.ForGroup("tenants", Options).RaiseAsync(connection, [odd, stale])).Single().Message.ShouldContain($"{stale}");
     });
 
+    [Fact]
+    public async Task Each_setting_that_causes_waits_gets_one_warning()
+    {
+        await using SqlServerStandIn server = new() { Delays = ["a missing permission", "a setting"] };
+        await using SqlConnection connection = new($"{server.ConnectionString};Pooling=false");
+        await connection.OpenAsync();
+        using LineLog log = new();
+        using LeaderElection candidate = LeaderElection.CreateInMemory("report", new(), loggerFactory: log);
+        await using Leadership leadership = await candidate.CampaignAsync();
+
+        await _fence.RaiseAsync(connection, leadership.Token);
+        await _fence.ExecuteAsync(connection, leadership.Token, (_, transaction, _) => WriteAsync(default, connection, transaction));
+
+        // The lines of a fence are written in their order.
+        await log.WaitForAsync("WriteAccepted");
+        log.TextsOf("DatabaseCausesWaits").Select(text => text.Split("', ")[^1]).ShouldBe(server.Delays);
+    }
+
     /// <summary>The connection is disposed of within the deadline, because that would hang too.</summary>
     private static Task RunAsync(Client client, Func<SqlServerStandIn, DbConnection, Task> test) => Task.Run(async () =>
     {

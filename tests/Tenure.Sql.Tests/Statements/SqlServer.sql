@@ -53,6 +53,20 @@ WHERE CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('d
 HAVING MAX(SUBSTRING(mark, CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) + 15, 16)) < CONVERT(char(16), CAST(@number AS binary(8)), 2)) END TRY
 BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
 
+-- SqlServerFenceTable ListDelays
+SET IMPLICIT_TRANSACTIONS OFF;
+SELECT 'this login may not end sessions, so a new leader waits for a paused one. Grant it ' + needed FROM (VALUES
+    (0, 'VIEW SERVER STATE', COALESCE(
+        HAS_PERMS_BY_NAME(NULL, NULL, 'VIEW SERVER PERFORMANCE STATE'), HAS_PERMS_BY_NAME(NULL, NULL, 'VIEW SERVER STATE'))),
+    (0, 'ALTER ANY CONNECTION', HAS_PERMS_BY_NAME(NULL, NULL, 'ALTER ANY CONNECTION')),
+    (1, 'VIEW DATABASE STATE', HAS_PERMS_BY_NAME(NULL, 'DATABASE', 'VIEW DATABASE STATE')),
+    (1, 'KILL DATABASE CONNECTION', HAS_PERMS_BY_NAME(NULL, 'DATABASE', 'KILL DATABASE CONNECTION'))
+) AS rights (is_azure, needed, is_held)
+WHERE is_held = 0 AND is_azure = IIF(CAST(SERVERPROPERTY('EngineEdition') AS int) = 5, 1, 0)
+UNION ALL
+SELECT 'checks for a restore and repairs wait for each running tick. Turn READ_COMMITTED_SNAPSHOT on'
+FROM sys.databases WHERE name = DB_NAME() AND is_read_committed_snapshot_on = 0
+
 -- SqlServerFenceTable ListKeys
 SELECT scope, number FROM dbo.the_name
 
@@ -107,7 +121,7 @@ SELECT format, number, token,
 FROM dbo.the_name WITH (READCOMMITTEDLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
 
 -- SqlServerFenceTable RightToEnd
-VIEW SERVER STATE and ALTER ANY CONNECTION, or on Azure SQL VIEW DATABASE STATE and KILL DATABASE CONNECTION
+VIEW SERVER STATE and ALTER ANY CONNECTION, or on Azure SQL VIEW DATABASE STATE and KILL DATABASE CONNECTION. SQL Server asks for these also to terminate the user's own sessions
 
 -- SqlServerFenceTable Stragglers
 SET IMPLICIT_TRANSACTIONS OFF;
@@ -284,7 +298,7 @@ IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALU
 SELECT kind, number FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
 
 -- SqlServerPositionTables ReadAllAsWriter
-SELECT kind, number FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
+SELECT kind, number FROM the_fences_position WITH (READCOMMITTED) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
 
 -- SqlServerPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))), 0)
@@ -293,7 +307,7 @@ SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE id = HASHBYTES('SH
 SELECT TOP (@count) number, content FROM the_fences_log WITH (READCOMMITTED) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND number > @after ORDER BY number
 
 -- SqlServerPositionTables ReadLatest
-SELECT kind, number FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind IN ('tick', 'transaction')
+SELECT kind, number FROM the_fences_position WITH (READCOMMITTED) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind IN ('tick', 'transaction')
 
 -- SqlServerPositionTables Replace
 UPDATE the_fences_position SET number = @next WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind AND number = @seen

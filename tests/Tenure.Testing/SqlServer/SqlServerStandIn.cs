@@ -41,6 +41,9 @@ public sealed class SqlServerStandIn : IAsyncDisposable
 
     public int BegunTransactions { get; private set; }
 
+    /// <summary>The response to the fence's query about settings and permissions.</summary>
+    public string[] Delays { get; init; } = [];
+
     public bool HasPendingFaults => !_faults.IsEmpty;
 
     /// <summary>Closes the connection of the next request with this text. Faults occur in the order in which they were added.</summary>
@@ -129,6 +132,7 @@ public sealed class SqlServerStandIn : IAsyncDisposable
                 return TdsResponse.RolledBack;
         }
 
+        if (request.Has("HAS_PERMS_BY_NAME")) return TdsResponse.Rows([.. Delays.Select(delay => new object?[] { delay })]);
         if (request.Parameters.TryGetValue("@scope", out object? scope)) return RespondToFence(request, (string)scope);
         if (!request.Has("INSERT")) return request.Has("COUNT(") ? TdsResponse.Rows([[2]]) : TdsResponse.Rows([1], [2]);
         if (uncommitted is null) CommittedWrites++;

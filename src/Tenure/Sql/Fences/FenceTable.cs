@@ -63,6 +63,9 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// <summary>The same for all tables of the session's database.</summary>
     public virtual string? AllWithoutRollback => null;
 
+    /// <summary>Selects a warning for each setting or missing right that makes others wait; null if the defaults cause none.</summary>
+    public virtual string? ListDelays => null;
+
     /// <summary>Creates the table unless it exists.</summary>
     public abstract string Create { get; }
 

@@ -7,7 +7,7 @@ namespace Tenure;
 
 /// <summary>
 /// Finds tables that can neither roll back nor lock a row, such as MyISAM's. Tenure's own are refused. Others get one
-/// warning, because the work may not write them at all.
+/// warning, because the work may not write them at all. So does each of a database's <see cref="FenceTable.ListDelays"/>.
 /// </summary>
 internal sealed class StorageCheck(FenceTable table)
 {
@@ -19,6 +19,8 @@ internal sealed class StorageCheck(FenceTable table)
     /// <exception cref="FenceException">One of Tenure's own tables has no transactions.</exception>
     public async Task RunIfDueAsync(FenceRow row, FencingToken token, CancellationToken cancellationToken)
     {
+        if (table.ListDelays is not null && _validUntil.TryAdd(row.Place, long.MaxValue))
+            await WarnOfDelaysAsync(row, token, cancellationToken);
         if (table.OwnWithoutRollback is not { } query) return;
         if (_validUntil.GetValueOrDefault(row.Place) > Environment.TickCount64) return;
         if (await ListAsync(row, query, cancellationToken) is { } own)
@@ -43,6 +45,24 @@ internal sealed class StorageCheck(FenceTable table)
         {
             // A server or proxy that refuses this query must not keep the leader from writing.
             logger.GuardCheckFailed(exception, row.Scope);
+        }
+    }
+
+    private async Task WarnOfDelaysAsync(FenceRow row, FencingToken token, CancellationToken cancellationToken)
+    {
+        if (token.Writes?.Logger is not ILogger logger) return;
+        try
+        {
+            await using DbCommand command = row.Command(table.ListDelays!);
+            await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
+            while (await rows.ReadAsync(cancellationToken))
+            {
+                if (rows.GetValue(0) is string delay) logger.DatabaseCausesWaits(row.Scope, row.Place.Database, delay);
+            }
+        }
+        catch (DbException) when (row.Connection.State == ConnectionState.Open)
+        {
+            // A server that refuses this query must not keep the leader from writing.
         }
     }
 

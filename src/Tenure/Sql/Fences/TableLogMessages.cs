@@ -25,4 +25,7 @@ internal static partial class TableLogMessages
 
     [LoggerMessage(894, LogLevel.Warning, "Election '{Election}': {Problem}")]
     public static partial void GuardSpoilsDumps(this ILogger logger, string election, string problem);
+
+    [LoggerMessage(897, LogLevel.Warning, "Election '{Election}': in the database '{Database}', {Problem}")]
+    public static partial void DatabaseCausesWaits(this ILogger logger, string election, string database, string problem);
 }

@@ -90,7 +90,27 @@ internal sealed class SqlServerFenceTable(string name) : FenceTable(SqlServerPro
         $"SELECT session_id FROM sys.dm_exec_sessions WHERE status = 'sleeping' AND session_id IN ({Sessions})");
 
     public override string RightToEnd =>
-        "VIEW SERVER STATE and ALTER ANY CONNECTION, or on Azure SQL VIEW DATABASE STATE and KILL DATABASE CONNECTION";
+        "VIEW SERVER STATE and ALTER ANY CONNECTION, or on Azure SQL VIEW DATABASE STATE and KILL DATABASE CONNECTION. "
+        + "SQL Server asks for these also to terminate the user's own sessions";
+
+    /// <remarks>
+    /// Unlike the other servers, this one lets no login end its own sessions. Azure SQL Database has permissions of its own, and
+    /// SQL Server 2022 a narrower one to see the locks. HAS_PERMS_BY_NAME returns null for one that the server does not know.
+    /// </remarks>
+    public override string ListDelays => """
+        SET IMPLICIT_TRANSACTIONS OFF;
+        SELECT 'this login may not end sessions, so a new leader waits for a paused one. Grant it ' + needed FROM (VALUES
+            (0, 'VIEW SERVER STATE', COALESCE(
+                HAS_PERMS_BY_NAME(NULL, NULL, 'VIEW SERVER PERFORMANCE STATE'), HAS_PERMS_BY_NAME(NULL, NULL, 'VIEW SERVER STATE'))),
+            (0, 'ALTER ANY CONNECTION', HAS_PERMS_BY_NAME(NULL, NULL, 'ALTER ANY CONNECTION')),
+            (1, 'VIEW DATABASE STATE', HAS_PERMS_BY_NAME(NULL, 'DATABASE', 'VIEW DATABASE STATE')),
+            (1, 'KILL DATABASE CONNECTION', HAS_PERMS_BY_NAME(NULL, 'DATABASE', 'KILL DATABASE CONNECTION'))
+        ) AS rights (is_azure, needed, is_held)
+        WHERE is_held = 0 AND is_azure = IIF(CAST(SERVERPROPERTY('EngineEdition') AS int) = 5, 1, 0)
+        UNION ALL
+        SELECT 'checks for a restore and repairs wait for each running tick. Turn READ_COMMITTED_SNAPSHOT on'
+        FROM sys.databases WHERE name = DB_NAME() AND is_read_committed_snapshot_on = 0
+        """;
 
     private string Prefix => PrefixOf("@scope");
 

@@ -33,6 +33,12 @@ internal sealed class SqlServerPositionTables(string fences) : PositionTables(fe
     public override string ReadEntries =>
         $"SELECT TOP (@count) number, content FROM {LogName} WITH (READCOMMITTED) WHERE {IsElection} AND number > @after ORDER BY number";
 
+    /// <inheritdoc cref="ReadEntries"/>
+    public override string ReadAllAsWriter => $"SELECT kind, number FROM {PositionName} WITH (READCOMMITTED) WHERE {IsElection}";
+
+    /// <remarks>Without READ_COMMITTED_SNAPSHOT, it waits for a running tick. A row that it skipped would look like a restore.</remarks>
+    public override string ReadLatest => $"{ReadAllAsWriter} AND kind IN ('{TickKind}', '{TransactionKind}')";
+
     public override string? BeginEffect => null;
 
     public override string? EndEffect(string session) => null;
