@@ -16,16 +16,11 @@ public abstract class GuardRightsTests<TDatabase>(TDatabase database) : IClassFi
     /// <summary>The database and its user. A statement has <c>{0}</c> in its place.</summary>
     private readonly string _name = $"r{Guid.NewGuid():N}"[..20];
 
-    public static TheoryData<string, string, string> MissingRights => new()
-    {
-        { Distrust, "log_bin_trust_function_creators = ON", Trust },
-        { Distrust, "SUPER", "GRANT SUPER ON *.* TO {0}" },
-        { "REVOKE TRIGGER ON {0}.* FROM {0}", "TRIGGER on `report`", "GRANT TRIGGER ON {0}.* TO {0}" },
-        { "REVOKE INSERT ON {0}.* FROM {0}", "INSERT on tenure_fence", "GRANT INSERT ON {0}.* TO {0}" },
-    };
-
     [SkippableTheory]
-    [MemberData(nameof(MissingRights))]
+    [InlineData(Distrust, "log_bin_trust_function_creators = ON", Trust)]
+    [InlineData(Distrust, "SUPER", "GRANT SUPER ON *.* TO {0}")]
+    [InlineData("REVOKE TRIGGER ON {0}.* FROM {0}", "TRIGGER on `report`", "GRANT TRIGGER ON {0}.* TO {0}")]
+    [InlineData("REVOKE INSERT ON {0}.* FROM {0}", "INSERT on tenure_fence", "GRANT INSERT ON {0}.* TO {0}")]
     public async Task EnsureCreated_creates_nothing_until_its_advice_is_followed(string loss, string advice, string remedy)
     {
         await using Archive archive = await OpenAsync(Archive.Guarded, loss);

@@ -27,7 +27,6 @@ public abstract class DirtyReadTests<TDatabase>(TDatabase database) : IClassFixt
         await Eventually.IsTrueAsync("the host waits or starts", async _ => start.IsCompleted || await CountWaitsAsync() != before);
         await unfinished.RollbackAsync();
         await start;
-        await StartAsync();
 
         (await database.ReadAsync()).ShouldBe(["seed", "step", "step"]);
 
