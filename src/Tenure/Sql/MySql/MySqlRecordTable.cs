@@ -84,15 +84,19 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
                 + $"Run ALTER TABLE {Name} ENGINE = InnoDB.");
         }
 
-        string[] mustBeOne = settings.GetValueOrDefault("log_bin") == "ON"
-            ? ["innodb_flush_log_at_trx_commit", "sync_binlog"]
-            : ["innodb_flush_log_at_trx_commit"];
-        return
+        bool hasLog = settings.GetValueOrDefault("log_bin") == "ON";
+        string[] mustBeOne = hasLog ? ["innodb_flush_log_at_trx_commit", "sync_binlog"] : ["innodb_flush_log_at_trx_commit"];
+        List<string> warnings =
         [
             .. mustBeOne.Where(setting => settings.GetValueOrDefault(setting, "1") != "1").Select(setting =>
                 $"{setting} is {settings[setting]}, so a crash of the server's machine can lose commits, and two "
                 + "candidates can then lead for up to a lease. Set it to 1."),
         ];
+
+        // A replica that repeats an update would not skip the same rows.
+        if (hasLog && settings.GetValueOrDefault("binlog_format") == "STATEMENT")
+            warnings.Add("binlog_format is STATEMENT, so the server's replicas can miss writes of elections and jobs. Set it to ROW.");
+        return warnings;
     }
 
     /// <summary>Repeats the text for each row. A <c>#</c> in it ends the name of a parameter.</summary>
@@ -107,7 +111,7 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
         string[] parts = Name.Split('.');
         using DbCommand query = command($"""
             SHOW GLOBAL VARIABLES
-            WHERE Variable_name IN ('wsrep_on', 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog');
+            WHERE Variable_name IN ('wsrep_on', 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog', 'binlog_format');
             SELECT 'engine', engine FROM information_schema.tables WHERE engine IS NOT NULL
                 AND table_schema = {(parts.Length > 1 ? $"'{parts[0]}'" : "DATABASE()")} AND table_name = '{parts[^1]}';
             {Commit}
