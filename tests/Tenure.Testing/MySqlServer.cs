@@ -5,6 +5,20 @@ public sealed class MySqlServer : IDatabaseServer
 {
     private const string Package = "mariadb-server";
 
+    /// <summary>These only save CPU time. A server ignores a loose option that it does not know.</summary>
+    private static readonly string[] Savings =
+    [
+        "--innodb-buffer-pool-size=32M", "--loose-innodb-log-file-size=16M", "--loose-innodb-redo-log-capacity=16M",
+        "--loose-innodb-log-writer-threads=OFF", "--innodb-sync-spin-loops=0", "--loose-auto-generate-certs=OFF",
+    ];
+
+    /// <summary>The server writes its log to the kernel at each commit, and the kernel may write it to the disk later.</summary>
+    private static readonly string[] TestSettings =
+    [
+        .. Savings, "--performance-schema=OFF", "--max-connections=400", "--log-bin-trust-function-creators",
+        "--innodb-flush-log-at-trx-commit=2",
+    ];
+
     private static readonly DataTemplate MariaDbTemplate = new(folder => InitializeAsync(
         folder, Installed.Program("mariadb-install-db", Package),
         "--auth-root-authentication-method=normal", "--skip-test-db"));
@@ -15,9 +29,14 @@ public sealed class MySqlServer : IDatabaseServer
     private readonly string _program;
     private readonly PortLease _port = PortLease.Take();
     private readonly TempFolder _folder = new(inMemory: true);
+    private readonly string[] _settings;
     private ChildProcess? _server;
 
-    private MySqlServer(string program) => _program = program;
+    private MySqlServer(string program, string[] settings)
+    {
+        _program = program;
+        _settings = settings;
+    }
 
     /// <summary>How a user connects who has one database, and no rights beyond it.</summary>
     public string ConnectionString =>
@@ -39,10 +58,16 @@ public sealed class MySqlServer : IDatabaseServer
 
     /// <summary>Starts Debian's MariaDB, or skips the test where it is not installed.</summary>
     public static Task<MySqlServer> StartMariaDbAsync() =>
-        StartAsync(Installed.Program("mariadbd", Package), MariaDbTemplate);
+        StartAsync(Installed.Program("mariadbd", Package), MariaDbTemplate, TestSettings);
 
     /// <summary>Starts MySQL, or skips the test where it is not unpacked.</summary>
-    public static Task<MySqlServer> StartMySqlAsync() => StartAsync(MySqlProgram, MySqlTemplate);
+    public static Task<MySqlServer> StartMySqlAsync() => StartAsync(MySqlProgram, MySqlTemplate, TestSettings);
+
+    /// <summary>Starts MariaDB with its default settings.</summary>
+    public static Task<MySqlServer> StartDefaultMariaDbAsync() => StartAsync(Installed.Program("mariadbd", Package), MariaDbTemplate, []);
+
+    /// <summary>Starts MySQL with its default settings.</summary>
+    public static Task<MySqlServer> StartDefaultMySqlAsync() => StartAsync(MySqlProgram, MySqlTemplate, []);
 
     /// <summary>Kills the process as a crash does, but for what the kernel has to write.</summary>
     public Task KillAsync() => _server!.DisposeAsync().AsTask();
@@ -55,13 +80,11 @@ public sealed class MySqlServer : IDatabaseServer
     /// <inheritdoc cref="ServeAsync()"/>
     public async Task ServeAsync(string[] options)
     {
-        // The server writes its log to the kernel at each commit, and the kernel may write it to the disk later.
         _server = await Unprivileged.StartAsync(
             _program,
             [
-                .. CommonOptions(_folder), "--performance-schema=OFF", $"--socket={_folder["socket"]}",
-                $"--port={_port.Number}", "--bind-address=127.0.0.1", "--max-connections=400", "--log-bin-trust-function-creators",
-                $"--init-file={_folder["users.sql"]}", "--innodb-flush-log-at-trx-commit=2",
+                .. CommonOptions(_folder), .. _settings, $"--socket={_folder["socket"]}",
+                $"--port={_port.Number}", "--bind-address=127.0.0.1", $"--init-file={_folder["users.sql"]}",
                 "--loose-mysqlx=OFF", // It would listen on a port that we did not choose.
                 .. options,
             ],
@@ -81,20 +104,15 @@ public sealed class MySqlServer : IDatabaseServer
     /// native asynchronous I/O is not available on every file system in memory.
     /// </summary>
     private static string[] CommonOptions(TempFolder folder) =>
-    [
-        "--no-defaults", $"--datadir={folder["data"]}", $"--tmpdir={folder.FullName}", "--innodb-use-native-aio=0",
-        // These only save CPU time. A server ignores a loose option that it does not know.
-        "--innodb-buffer-pool-size=32M", "--loose-innodb-log-file-size=16M", "--loose-innodb-redo-log-capacity=16M",
-        "--loose-innodb-log-writer-threads=OFF", "--innodb-sync-spin-loops=0", "--loose-auto-generate-certs=OFF",
-    ];
+        ["--no-defaults", $"--datadir={folder["data"]}", $"--tmpdir={folder.FullName}", "--innodb-use-native-aio=0"];
 
     /// <summary>On Debian, the names of MySQL's programs lead to MariaDB's.</summary>
     private string Tool(string name) =>
         $"'{(IsMariaDb ? name : Path.Combine(Path.GetDirectoryName(_program)!, name))}' --no-defaults -h 127.0.0.1 -P {Port} -u root";
 
-    private static async Task<MySqlServer> StartAsync(string program, DataTemplate template)
+    private static async Task<MySqlServer> StartAsync(string program, DataTemplate template, string[] settings)
     {
-        MySqlServer server = new(program);
+        MySqlServer server = new(program, settings);
         await template.CopyToAsync(server._folder);
         await server.ServeAsync();
         return server;
@@ -109,7 +127,7 @@ public sealed class MySqlServer : IDatabaseServer
 
             """);
         await using ChildProcess install =
-            await Unprivileged.StartAsync(program, [.. CommonOptions(folder), .. arguments], folder);
+            await Unprivileged.StartAsync(program, [.. CommonOptions(folder), .. Savings, .. arguments], folder);
         (await install.WaitForExitAsync()).ShouldBe(0, $"{install.Output}\n{install.Errors}");
     }
 }

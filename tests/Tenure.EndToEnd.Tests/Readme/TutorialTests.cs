@@ -33,8 +33,7 @@ public sealed partial class TutorialTests
         await CreateProjectAsync(user);
         await user.TypeAsync("Shop", Scripts[2]);
         string npgsql = Code[2].Replace("Host=localhost;Database=shop;Username=postgres", $"{postgres.ConnectionString};Database=shop");
-        await File.WriteAllLinesAsync(
-            user["Shop/Program.cs"], Code[1].Split('\n').Select(line => line.Contains("UseSqlite") ? npgsql : line));
+        await SwitchDatabaseAsync(user, npgsql);
 
         await RunReplicasAsync(user);
 
@@ -90,7 +89,10 @@ public sealed partial class TutorialTests
         await freeze();
     }
 
-    private static async Task CreateProjectAsync(Newcomer user)
+    internal static Task SwitchDatabaseAsync(Newcomer user, string code) =>
+        File.WriteAllLinesAsync(user["Shop/Program.cs"], Code[1].Split('\n').Select(line => line.Contains("UseSqlite") ? code : line));
+
+    internal static async Task CreateProjectAsync(Newcomer user)
     {
         // As if the user's clone had built the packages.
         Directory.CreateDirectory(user["clone"]);
@@ -106,9 +108,9 @@ public sealed partial class TutorialTests
     [GeneratedRegex(@"Process (\d+) computes the report")]
     private static partial Regex RunLine();
 
-    private sealed record Report(DateTimeOffset Night, int Process);
+    internal sealed record Report(DateTimeOffset Night, int Process);
 
-    private sealed record Replica(ChildProcess Process, PortLease Port) : IAsyncDisposable
+    internal sealed record Replica(ChildProcess Process, PortLease Port) : IAsyncDisposable
     {
         public string Url => $"http://localhost:{Port.Number}";
 
