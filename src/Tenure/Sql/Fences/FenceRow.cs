@@ -374,6 +374,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
 
     public DbCommand Command(string text, DbTransaction? transaction = null, FencingToken? token = null)
     {
+        Provider.ThrowIfCannotFence(connection);
         DbCommand command = connection.CreateCommand();
         command.CommandText = text;
         command.Transaction = transaction ?? open;

@@ -95,6 +95,22 @@ internal sealed class MySqlProvider : SqlProvider
             or 1046 or 1049 // There is no such database.
             or 1054 or 1064 or 1103; // The table has other columns, or a name that the server does not accept.
 
+    /// <remarks>
+    /// TiDB refuses or ignores LOCK IN SHARE MODE, and its IS_USED_LOCK does not name another session. Vitess, which PlanetScale
+    /// runs, shares the sessions of MySQL among its clients, and its KILL takes only the number of a client's connection.
+    /// </remarks>
+    public override void ThrowIfCannotFence(DbConnection connection)
+    {
+        if (connection.State != ConnectionState.Open) return;
+        string version = connection.ServerVersion;
+        if (!Is("-TiDB") && !Is("-Vitess") && !Is("-PlanetScale")) return;
+        throw new NotSupportedException(
+            $"The server {version} cannot hold a fence, because it lacks the locks and sessions that stop a former leader. "
+            + "Use MySQL or MariaDB.");
+
+        bool Is(string product) => version.Contains(product, StringComparison.OrdinalIgnoreCase);
+    }
+
     public override bool CannotEndSession(DbException exception) => ErrorNumber(exception) is 1094 or 1095;
 
     /// <remarks>Oracle's clone lacks the password of a connection that has been open, and failed logins may lock the account.</remarks>
