@@ -40,6 +40,23 @@ public sealed partial class TutorialTests
         (await postgres.AskAsync("SELECT count(*) FROM pg_database WHERE datname = 'shop'")).ShouldBe(1L);
     }
 
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task With_Pomelo_9_the_service_stops_and_names_a_provider_that_works()
+    {
+        using Newcomer user = await Newcomer.ArriveAsync();
+        await CreateProjectAsync(user);
+        using PortLease unused = PortLease.Take();
+        string code = new ManualPage("docs/start/mysql.md").Blocks("csharp", "Microting's provider")[0];
+        await SwitchDatabaseAsync(user, code.Replace("localhost", $"127.0.0.1;Port={unused.Number}"));
+        await user.TypeAsync("Shop", "dotnet add package Pomelo.EntityFrameworkCore.MySql --version 9.0.0; dotnet build --output out");
+
+        CommandOutput start = await Command.RunAsync(
+            "dotnet", ["out/Shop.dll", "--urls", "http://127.0.0.1:0"], workingDirectory: user["Shop"]);
+
+        start.ErrorText.ShouldContain("does not support this EF Core; use Microting.EntityFrameworkCore.MySql");
+    }
+
     private static async Task RunReplicasAsync(Newcomer user)
     {
         await user.TypeAsync("Shop", Scripts[1]);

@@ -87,6 +87,9 @@ internal sealed class ContextDataSource : DbDataSource
         // The options of the election are evaluated lazily, and the context has requested them again.
         InvalidOperationException when failure.Message.StartsWith("ValueFactory", StringComparison.Ordinal) =>
             "it depends on the election itself; pass a connection's name or a data source instead",
+        // NuGet only warns about Pomelo 9 with EF Core 10.
+        MissingMethodException or TypeLoadException when failure.Source is "Pomelo.EntityFrameworkCore.MySql" =>
+            "its version of Pomelo does not support this EF Core; use Microting.EntityFrameworkCore.MySql, which is a fork of it",
         _ => failure.Message.TrimEnd('.'),
     };
 
