@@ -29,6 +29,8 @@ public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, st
 
     private int _ticks;
 
+    private string AnyUrl => _live.Keys.First().Url;
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
@@ -54,7 +56,7 @@ public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, st
         await RunTickAsync(PauseAsync);
         await RunTickAsync(runner => KillAsync(user, runner));
         await RunTickAsync(runner => DeployAsync(user, runner));
-        await RunTickAsync(_ => Task.CompletedTask);
+        await RunLastTickAgainAsync();
 
         foreach ((Replica replica, Requests requests) in _live)
         {
@@ -72,8 +74,10 @@ public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, st
         (await Command.RunAsync("sh", ["-c", server.Client], Page.Blocks("sql")[0])).ShouldSucceed();
         await CreateProjectAsync(user);
         await user.TypeAsync("Shop", Page.Blocks("sh", provider)[0]);
-        string code = Page.Blocks("csharp", provider)[0].Replace("localhost", $"127.0.0.1;Port={server.Port}");
-        await SwitchDatabaseAsync(user, code.Replace("8.4.2-mysql", version));
+        IReadOnlyList<string> code = Page.Blocks("csharp", provider);
+        await SwitchDatabaseAsync(user, code[0].Replace("localhost", $"127.0.0.1;Port={server.Port}").Replace("8.4.2-mysql", version));
+        string job = user["Shop/NightlyReport.cs"];
+        if (code is [_, var record]) await File.WriteAllLinesAsync(job, [.. (await File.ReadAllLinesAsync(job))[..^1], record]);
         await user.TypeAsync("Shop", "dotnet build --output out");
     }
 
@@ -97,7 +101,7 @@ public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, st
     private async Task RunTickAsync(Func<Replica, Task> disturb)
     {
         Dictionary<Replica, int> earlier = _live.Keys.ToDictionary(replica => replica, replica => replica.Runs.Length);
-        // The replica that is asked usually runs the job. So the next leader meets the pooled sessions of a live former one.
+        // The replica that is asked usually runs the job. So the next leader has a predecessor that still serves requests.
         Replica asked = earlier.MinBy(replica => replica.Value).Key;
         (await Client.PostAsJsonAsync($"{asked.Url}/tenure/api/jobs/run", new { name = "report" })).EnsureSuccessStatusCode();
         _ticks++;
@@ -105,18 +109,34 @@ public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, st
         await disturb(await Eventually.HasAsync("the run has begun", _ =>
             Task.FromResult(earlier.Keys.FirstOrDefault(replica => replica.Runs.Length > earlier[replica]))));
 
-        await WaitForSuccessAsync();
-        Report[] reports = (await Client.GetFromJsonAsync<Report[]>($"{_live.Keys.First().Url}/reports"))!;
-        reports.Length.ShouldBe(_ticks);
-        reports.DistinctBy(report => report.Night).Count().ShouldBe(_ticks);
+        await WaitForSuccessesAsync(_ticks);
+        await ShouldHaveOneReportForEachTickAsync();
     }
 
-    private Task WaitForSuccessAsync() => Eventually.IsTrueAsync(
-        $"tick {_ticks} has succeeded",
+    /// <summary>The job's own check must find its report, as it must after a crash that follows the commit.</summary>
+    private async Task RunLastTickAgainAsync()
+    {
+        string tick = (await WaitForSuccessesAsync(_ticks))[0];
+        (await Client.PostAsJsonAsync($"{AnyUrl}/tenure/api/jobs/run-again", new { name = "report", tick })).EnsureSuccessStatusCode();
+        await WaitForSuccessesAsync(_ticks + 1);
+        await ShouldHaveOneReportForEachTickAsync();
+    }
+
+    private async Task ShouldHaveOneReportForEachTickAsync()
+    {
+        Report[] reports = (await Client.GetFromJsonAsync<Report[]>($"{AnyUrl}/reports"))!;
+        reports.Length.ShouldBe(_ticks);
+        reports.Select(report => report.Night).ShouldBeUnique();
+    }
+
+    /// <summary>Returns the ticks of the runs that have succeeded, the latest first.</summary>
+    private Task<string[]> WaitForSuccessesAsync(int count) => Eventually.HasAsync(
+        $"{count} runs have succeeded",
         async token =>
         {
-            JsonNode job = (await Client.GetFromJsonAsync<JsonNode>($"{_live.Keys.First().Url}/tenure/api/job?name=report", token))!;
-            return job["runs"]!.AsArray().Count(run => (string?)run!["result"] == "Succeeded") >= _ticks;
+            JsonNode job = (await Client.GetFromJsonAsync<JsonNode>($"{AnyUrl}/tenure/api/job?name=report", token))!;
+            string[] ticks = [.. from run in job["runs"]!.AsArray() where $"{run["result"]}" == "Succeeded" select $"{run["tick"]}"];
+            return ticks.Length >= count ? ticks : null;
         },
         TimeSpan.FromMilliseconds(250));
 
@@ -124,7 +144,7 @@ public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, st
     {
         Withdraw(runner).Abandon();
         runner.Process.Send(Signal.Stop);
-        await WaitForSuccessAsync();
+        await WaitForSuccessesAsync(_ticks);
         runner.Process.Send(Signal.Continue);
         Serve(runner);
         await runner.Process.Output.WaitForAsync(line => line.Contains("refused", StringComparison.Ordinal), "the write is refused");
