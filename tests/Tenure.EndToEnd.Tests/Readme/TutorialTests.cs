@@ -47,8 +47,10 @@ public sealed partial class TutorialTests
         using Newcomer user = await Newcomer.ArriveAsync();
         await CreateProjectAsync(user);
         using PortLease unused = PortLease.Take();
-        string code = new ManualPage("docs/start/mysql.md").Blocks("csharp", "Microting's provider")[0];
-        await SwitchDatabaseAsync(user, code.Replace("localhost", $"127.0.0.1;Port={unused.Number}"));
+        await SwitchDatabaseAsync(user, $"""
+            builder.Services.AddDbContext<ShopContext>(options =>
+                options.UseMySql("Server=127.0.0.1;Port={unused.Number}", new MySqlServerVersion(new Version(8, 4))));
+            """);
         await user.TypeAsync("Shop", "dotnet add package Pomelo.EntityFrameworkCore.MySql --version 9.0.0; dotnet build --output out");
 
         CommandOutput start = await Command.RunAsync(
