@@ -19,11 +19,6 @@ internal abstract partial class SqlProvider
     /// <summary>Whether a handler of the open event can run asynchronous commands, and wait for them.</summary>
     public virtual bool AllowsAsyncInOpenEvent => true;
 
-    /// <summary>Refuses another product that speaks this database's protocol, but lacks the locks or sessions of a fence.</summary>
-    public virtual void ThrowIfCannotFence(DbConnection connection)
-    {
-    }
-
     /// <summary>Whether the next user of a pooled session inherits its marks, and would pass the guards.</summary>
     public bool PoolKeepsMarks(DbConnection connection) => FindPoolFix(connection) is not null;
 
@@ -32,6 +27,11 @@ internal abstract partial class SqlProvider
 
     /// <summary>Whether <see cref="FenceTable.End"/> found no such session, or has no right to end it.</summary>
     public virtual bool CannotEndSession(DbException exception) => true;
+
+    /// <summary>Refuses another product that speaks this database's protocol, but lacks the locks or sessions of a fence.</summary>
+    public virtual void ThrowIfCannotFence(DbConnection connection)
+    {
+    }
 
     /// <summary>Whether closing the connection deletes its database.</summary>
     public virtual bool IsTemporary(DbConnection connection) => false;
