@@ -89,13 +89,12 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
     }
 
     [SkippableTheory]
-    [InlineData("begin", false, true)]
-    [InlineData("once", false, true)]
-    [InlineData("check", false, true)]
-    [InlineData("check in a fenced context", false, false)]
-    [InlineData("begin", true, false)]
-    public async Task A_job_may_not_commit_by_itself_where_its_next_tick_would_end_a_request(
-        string way, bool poolResets, bool isRefused)
+    [InlineData("begin", false)]
+    [InlineData("once", false)]
+    [InlineData("check", false)]
+    [InlineData("check in a fenced context", false)]
+    [InlineData("begin", true)]
+    public async Task The_next_tick_spares_a_request_after_a_job_has_committed_by_itself(string way, bool poolResets)
     {
         await maria.ResetAsync();
         await using Shop request = maria.Open();
@@ -132,7 +131,7 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
         await RaiseAsync(maria, long.MaxValue);
 
         await request.Database.CommitTransactionAsync();
-        run.Error.ShouldBe(isRefused ? nameof(NotSupportedException) : null);
+        run.Error.ShouldBeNull();
     }
 
     [Fact]

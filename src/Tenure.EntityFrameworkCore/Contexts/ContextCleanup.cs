@@ -1,4 +1,3 @@
-using System.Data;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
@@ -6,14 +5,14 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
-/// When a context ends, removes a job's marks from its connection, or takes an atomic run's connection away from it. EF Core
+/// When a context ends, removes its marks from its connection, or takes an atomic run's connection away from it. EF Core
 /// closes a connection that is still open without calling an interceptor first.
 /// </summary>
 /// <param name="transactions">The context's connection. As a dependency, it is disposed of after this object.</param>
 internal sealed class ContextCleanup(IDbContextTransactionManager transactions)
     : IResettableService, IDisposable, IAsyncDisposable
 {
-    /// <summary>The context's state, after a job has written with it.</summary>
+    /// <summary>The context's state, after a work has written with it.</summary>
     public ContextState? State { get; set; }
 
     public static void AddTo(IServiceCollection services)
@@ -25,23 +24,23 @@ internal sealed class ContextCleanup(IDbContextTransactionManager transactions)
 
     public void ResetState()
     {
-        State?.Participant?.Leave();
-        if (State?.MarkedBy is not null) Synchronously.Run(() => ResetStateAsync());
-        State = null;
+        if (End() is { } unmark) Synchronously.Run(unmark);
     }
 
-    public Task ResetStateAsync(CancellationToken cancellationToken = default)
-    {
-        State?.Participant?.Leave();
-        LeaderContext? job = State?.MarkedBy;
-        State = null;
-        if (job is null || transactions is not IRelationalConnection { CurrentTransaction: null } connection)
-            return Task.CompletedTask;
-        bool isOpen = connection.DbConnection.State == ConnectionState.Open;
-        return isOpen ? job.UnmarkAsync(connection.DbConnection) : Task.CompletedTask;
-    }
+    public Task ResetStateAsync(CancellationToken cancellationToken = default) => End()?.Invoke() ?? Task.CompletedTask;
 
     public void Dispose() => ResetState();
 
     public ValueTask DisposeAsync() => new(ResetStateAsync());
+
+    /// <summary>The connection may be the application's own, which stays open.</summary>
+    private Func<Task>? End()
+    {
+        State?.Participant?.Leave();
+        LeaderContext? leader = State?.MarkedBy;
+        State = null;
+        return leader is not null && transactions is IRelationalConnection { CurrentTransaction: null } connection
+            ? leader.FindUnmark(connection.DbConnection, willClose: false)
+            : null;
+    }
 }

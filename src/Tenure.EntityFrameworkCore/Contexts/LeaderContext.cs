@@ -137,16 +137,20 @@ internal sealed partial class LeaderContext(
     public void OnMarking()
     {
         state.MarkedBy = this;
-        if (Token.Origin is not null) context.GetInfrastructure().GetService<ContextCleanup>()?.State = state;
+        context.GetInfrastructure().GetService<ContextCleanup>()?.State = state;
     }
 
-    /// <inheritdoc cref="FenceRow.UnmarkAsync"/>
-    public Task UnmarkAsync(DbConnection connection)
+    /// <summary>Returns a function that removes the context's marks from its connection; null if nothing is to be sent.</summary>
+    /// <inheritdoc cref="FenceTable.NeedsUnmark"/>
+    public Func<Task>? FindUnmark(DbConnection connection, bool willClose)
     {
-        state.MarkedBy = null;
         // The next leader must be able to end a session that still locks the fence's row.
         bool isInTransaction = state.CommandTransaction is not null || FencedTransaction.On(connection) is not null;
-        return isInTransaction ? Task.CompletedTask : fence.Row(connection, Token).UnmarkAsync(Token);
+        if (isInTransaction || connection.State != ConnectionState.Open || connection is WorkConnection) return null;
+        FenceRow row = fence.Row(connection, Token);
+        if (!row.Table.NeedsUnmark(Token, willClose)) return null;
+        state.MarkedBy = null;
+        return () => row.UnmarkAsync(Token, willClose);
     }
 
     public void ThrowIfCannotCommit(Guid transactionId)

@@ -59,7 +59,7 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
     {
         OnClosing(eventData);
-        if (FindMarkingJob(eventData) is { } job) Synchronously.Run(() => job.UnmarkAsync(connection));
+        if (FindUnmark(connection, eventData) is { } unmark) Synchronously.Run(unmark);
         return result;
     }
 
@@ -68,7 +68,7 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     {
         CallerContext.Leave();
         OnClosing(eventData);
-        if (FindMarkingJob(eventData) is { } job) await job.UnmarkAsync(connection);
+        if (FindUnmark(connection, eventData) is { } unmark) await unmark();
         return result;
     }
 
@@ -89,8 +89,8 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
             claim.IsEnded = true;
     }
 
-    private static LeaderContext? FindMarkingJob(ConnectionEventData eventData) =>
-        ContextState.Find(eventData.Context)?.MarkedBy is { Token.Origin: not null } job ? job : null;
+    private static Func<Task>? FindUnmark(DbConnection connection, ConnectionEventData eventData) =>
+        ContextState.Find(eventData.Context)?.MarkedBy?.FindUnmark(connection, willClose: true);
 
     /// <summary>EF Core would neither close the connection, nor open it again.</summary>
     private static async Task RaiseOrCloseAsync(LeaderContext leader, DbConnection connection, CancellationToken cancellationToken)

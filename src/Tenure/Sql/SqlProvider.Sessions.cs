@@ -19,10 +19,10 @@ internal abstract partial class SqlProvider
     /// <summary>Whether a handler of the open event can run asynchronous commands, and wait for them.</summary>
     public virtual bool AllowsAsyncInOpenEvent => true;
 
-    /// <summary>Whether the next user of a pooled session inherits its marks, and would pass the guards.</summary>
-    public bool PoolKeepsMarks(DbConnection connection) => FindPoolFix(connection) is not null;
+    /// <summary>Whether the pool leaves the marks on a session that returns to it.</summary>
+    public virtual bool PoolKeepsMarks(DbConnection connection) => false;
 
-    /// <summary>Returns how to make the pool reset its sessions; null if no mark outlasts a session's use.</summary>
+    /// <summary>Returns what to change if the next user of this open connection's session could inherit its marks; otherwise null.</summary>
     public virtual string? FindPoolFix(DbConnection connection) => null;
 
     /// <summary>Whether <see cref="FenceTable.End"/> found no such session, or has no right to end it.</summary>

@@ -67,8 +67,8 @@ public abstract partial class GuardMigrationTests<TDatabase>
                 await work(services.GetRequiredService<Diary>());
                 await Task.Delay(Timeout.Infinite, lost);
             })
-            .Services.AddDbContextFactory<Diary>(options => Configure(options, "Pooling=false"))
-            .AddDbContext<Shop>(options => Configure(options, "Pooling=false"))
+            .Services.AddDbContextFactory<Diary>(options => database.Configure(options))
+            .AddDbContext<Shop>(options => database.Configure(options))
             .AddSingleton<TimeProvider, ShortRounds>().AddSingleton<ILoggerProvider>(warnings)
             .AddHealthChecks().AddLeaderElection("diary"));
 

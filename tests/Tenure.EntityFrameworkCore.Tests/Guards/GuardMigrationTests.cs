@@ -67,9 +67,7 @@ public abstract partial class GuardMigrationTests<TDatabase>(TDatabase database,
     [SkippableFact]
     public async Task Each_way_to_write_passes_in_the_work_and_is_refused_in_a_request()
     {
-        await using Leader leader = await Leader.StartAsync(
-            database,
-            election => election.FenceDbContext<Shop>().Services.AddDbContext<Shop>(options => Configure(options, "ConnectionReset=true")));
+        await using Leader leader = await Leader.StartAsync(database);
         await using Shop admin = database.Open();
 
         foreach ((string way, Func<Shop, Task> write) in WaysToWrite.Everywhere)
@@ -106,18 +104,10 @@ public abstract partial class GuardMigrationTests<TDatabase>(TDatabase database,
             });
     }
 
-    /// <summary>Oracle's driver for MySQL resets its sessions only on request, and its provider then fails the first migration.</summary>
-    private void Configure(DbContextOptionsBuilder options, string forOracle)
-    {
-        database.Configure(options);
-        if (database is MySqlDatabase)
-            options.UseMySQL($"{RelationalOptionsExtension.Extract(options.Options).ConnectionString};{forOracle}");
-    }
-
     private async Task<Archive> OpenAsync(int version = Archive.Plain)
     {
         await database.ResetAsync();
-        Archive archive = new(options => Configure(options, "Pooling=false"), version);
+        Archive archive = new(options => database.Configure(options), version);
         string history =
             archive.GetService<ISqlGenerationHelper>().DelimitIdentifier(HistoryRepository.DefaultTableName);
         foreach (string table in (string[])["report", "summary", "ef_temp_report", "ef_temp_summary", history])

@@ -57,7 +57,7 @@ public sealed class TablesMigrationTests
         await using MySqlServer server = await MySqlServer.StartMySqlAsync();
         string[] client = ["--no-defaults", "-h", "127.0.0.1", "-P", $"{server.Port}", "-u", "root", "app"];
         string database = $"Server=127.0.0.1;Port={server.Port};Database=app;SslMode=Disabled;AllowPublicKeyRetrieval=true";
-        string service = $"{database};User ID=app;Password=app;ConnectionReset=true";
+        string service = $"{database};User ID=app;Password=app";
 
         (await Command.RunAsync("mariadb", client, "REVOKE ALL ON app.* FROM app")).ShouldSucceed();
         await ApplyAsync(way, options => options.UseMySQL($"{database};User ID=root"), "mariadb", client);

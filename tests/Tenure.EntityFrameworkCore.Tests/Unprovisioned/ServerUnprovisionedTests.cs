@@ -144,10 +144,4 @@ public sealed class MariaDbUnprovisionedTests(MariaDatabase database) : MySqlUnp
 public sealed class MySqlUnprovisionedTests(MySqlDatabase database) : MySqlUnprovisionedTests<MySqlDatabase>(database)
 {
     protected override void Use(DbContextOptionsBuilder options, string connectionString) => options.UseMySQL(connectionString);
-
-    protected override void ConfigureForGuards(DbContextOptionsBuilder options)
-    {
-        using Shop shop = Database.Open();
-        Use(options, $"{shop.Database.GetConnectionString()};ConnectionReset=true");
-    }
 }

@@ -194,7 +194,7 @@ public abstract class UnprovisionedTests<TDatabase>(TDatabase database) : IClass
     {
         await database.ResetAsync();
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddDbContext<Journal>(ConfigureForGuards);
+        builder.Services.AddDbContext<Journal>(options => database.Configure(options));
         builder.Services.AddTenure<Journal>("journal")
             .ConfigureElections(election => election.UseInMemory())
             .RunAtStartup<Journal>("create", (journal, token) => journal.GetService<IRelationalDatabaseCreator>().CreateTablesAsync(token))
@@ -217,8 +217,6 @@ public abstract class UnprovisionedTests<TDatabase>(TDatabase database) : IClass
         await shop.AddOrderAsync("work");
         await Task.Delay(Timeout.Infinite, lost);
     }
-
-    protected virtual void ConfigureForGuards(DbContextOptionsBuilder options) => database.Configure(options);
 
     protected SqlFenceOptions Options(int lockSeconds = 60) =>
         new() { Table = Table, AddsRows = true, CreatesTables = true, LockTimeout = TimeSpan.FromSeconds(lockSeconds) };

@@ -5,24 +5,19 @@ using MySqlConnector;
 
 namespace Tenure.Sql.Tests;
 
-public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTests<TDatabase>(database)
+public abstract partial class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTests<TDatabase>(database)
     where TDatabase : DatabaseOnServer
 {
     [SkippableTheory]
-    [InlineData(false, "Connection Reset=false", false)]
-    [InlineData(true, "", false)]
-    [InlineData(true, "ConnectionReset=true", true)]
-    [InlineData(true, "Pooling=false", true)]
-    public async Task A_pool_must_reset_its_sessions(bool isOraclesDriver, string setting, bool isAccepted)
+    [InlineData("ConnectionReset=true")]
+    [InlineData("Pooling=false")]
+    public async Task A_condition_passes_with_Oracles_driver_if_no_session_is_reused_as_it_is(string setting)
     {
         await using DbConnection admin = await GuardAsync();
-        await using DbConnection connection =
-            Connect(isOraclesDriver, $"{await Database.ConnectionStringAsync()};{setting}");
+        await using DbConnection connection = Connect(isOraclesDriver: true, $"{await Database.ConnectionStringAsync()};{setting}");
 
-        Task write = WriteAsync(connection, Fence, Token(1), Update);
+        (await connection.ExecuteAsync($"{Update} AND {Fence.Condition(connection, Token(1))}")).ShouldBe(1);
 
-        if (isAccepted) await write;
-        else (await Should.ThrowAsync<DbException>(write)).Message.ShouldContain("set ConnectionReset=true");
         (await Should.ThrowAsync<DbException>(connection.ExecuteAsync(Update))).Message.ShouldContain(Table);
     }
 

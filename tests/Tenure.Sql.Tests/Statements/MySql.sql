@@ -1,3 +1,6 @@
+-- MySqlFenceTable (literal)
+DO GET_LOCK(CONCAT('tenure.unreset.', CONNECTION_ID()), 0);
+
 -- MySqlFenceTable Add
 INSERT IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0);
 COMMIT AND NO CHAIN NO RELEASE
@@ -59,19 +62,19 @@ SELECT token FROM the_name WHERE token IS NOT NULL
 
 -- MySqlFenceTable Lock
 SELECT format, number, token, 0,
-    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
+    COALESCE(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0)), COALESCE(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID())), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)),
     CONNECTION_ID()
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE
 
 -- MySqlFenceTable LockOwned
 SELECT format, number, token, 0,
-    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
+    COALESCE(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0)), COALESCE(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID())), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)),
     CONNECTION_ID()
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'); SAVEPOINT tenure_fence
 
 -- MySqlFenceTable MarkSession
 SELECT format, number, token, 0,
-    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
+    COALESCE(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0)), COALESCE(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID())), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)),
     CONNECTION_ID()
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE
 
@@ -129,6 +132,14 @@ PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB
 (SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
     AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)
+
+-- MySqlFenceTable Unmark
+(SELECT IF(RELEASE_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), 256), 40), '.', CONNECTION_ID())),
+    RELEASE_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS TRUE, 0))
+
+-- MySqlFenceTable UnmarkIfIdle
+DO 0; SET TRANSACTION READ WRITE; (SELECT IF(RELEASE_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), 256), 40), '.', CONNECTION_ID())),
+    RELEASE_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS TRUE, 0))
 
 -- MySqlGuards (literal)
 CREATE on
@@ -816,6 +827,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
 
 -- MySqlPartitionFenceTable Unmark
 DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
+
+-- MySqlPartitionFenceTable UnmarkIfIdle
+DO 0; SET TRANSACTION READ WRITE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
 
 -- MySqlPartitionStatements Add
 INSERT IGNORE INTO the_table (scope, format, number, token) SELECT scope, 1, number, token FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (

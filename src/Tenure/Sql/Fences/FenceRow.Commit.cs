@@ -22,6 +22,27 @@ internal sealed partial class FenceRow
         await command.ExecuteNonQueryAsync();
     }
 
+    /// <summary>
+    /// Removes the token's marks from a session whose transaction has ended, and that the work no longer uses. Otherwise the next
+    /// leader would end the session, which may serve a request by then.
+    /// </summary>
+    /// <inheritdoc cref="FenceTable.NeedsUnmark"/>
+    public async Task UnmarkAsync(FencingToken token, bool willClose)
+    {
+        CallerContext.Leave();
+        if (!table.NeedsUnmark(token, willClose)) return;
+        try
+        {
+            string statement = (OwnsTransaction ? null : table.UnmarkIfIdle) ?? table.Unmark!;
+            await using DbCommand command = Command(statement, transaction: null, token);
+            if (await command.ExecuteScalarAsync() is not (0 or 0L)) table.OnUnmarked(connection, token);
+        }
+        catch (Exception exception) when (exception is DbException or InvalidOperationException)
+        {
+            // A mark that stays is safe, and this error must not hide the outcome of the transaction.
+        }
+    }
+
     /// <summary>Runs a step that fails if the transaction of this public method was aborted or has ended.</summary>
     public async Task RequireIntactAsync(string method, Func<Task> step)
     {

@@ -17,32 +17,13 @@ internal sealed partial class FenceRow
     /// <summary>Precedes the job's key in a membership's. No percent-encoded name contains the separator.</summary>
     public static string MembershipPrefix(string set) => $"{Uri.EscapeDataString(set)}#";
 
-    /// <summary>
-    /// Removes a job's marks from a session whose transaction has ended, and that the job no longer uses. Otherwise the
-    /// job's next tick would end the session, which the pool may be giving to a request by then.
-    /// </summary>
-    public async Task UnmarkAsync(FencingToken token)
-    {
-        CallerContext.Leave();
-        if (token.Origin is null || table.Unmark is not { } statement) return;
-        try
-        {
-            await using DbCommand command = Command(statement, transaction: null, token);
-            await command.ExecuteNonQueryAsync();
-        }
-        catch (Exception exception) when (exception is DbException or InvalidOperationException)
-        {
-            // A mark that stays is safe, and this error must not hide the outcome of the transaction.
-        }
-    }
-
     /// <summary>Precedes a transaction that the caller commits, after which nobody calls <see cref="UnmarkAsync"/>.</summary>
     public void ThrowIfMarksWouldStay(FencingToken token)
     {
-        if (token.Origin is not { LeadsPerRun: true } || !table.PoolKeepsMarks) return;
+        if (token.Origin is not { LeadsPerRun: true } || Provider.FindPoolFix(connection) is not { } fix) return;
         string problem = $"The next tick of the job '{scope}' would terminate this connection, even while a request uses it. Write with "
             + $"{nameof(SqlFence.ExecuteAsync)} or {nameof(SqlFence.ExecuteOnceAsync)}. "
-            + $"To commit by yourself, {Provider.FindPoolFix(connection)}";
+            + $"To commit by yourself, {fix}";
         FailedWrites.Report(token, problem);
         throw new NotSupportedException(problem);
     }

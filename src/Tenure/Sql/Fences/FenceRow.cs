@@ -231,7 +231,8 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     private async Task<bool> LockAsync(string? probe, DbTransaction? transaction, FencingToken token, CancellationToken cancellationToken)
     {
         string statement = !OwnsTransaction ? table.Lock : OwnsTick ? table.LockForTick : table.LockOwned;
-        await using DbCommand command = Command(probe is null ? statement : $"{probe};\n{statement}", transaction, token);
+        if (probe is not null) statement = $"{probe};\n{statement}";
+        await using DbCommand command = Command(table.OnMarking(connection) + statement, transaction, token);
         (FenceStatus status, bool isSeen, long? id) = await ReadAsync(command, cancellationToken, token, hasProbe: probe is not null);
         if (id is not null && Provider.WatchLoss(connection, transaction) is { } isLost)
             FencedConnection.Of(connection).Session = new FencedSession(this, token, id.Value, isLost);

@@ -174,11 +174,14 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// </summary>
     public virtual string? MarkSession => null;
 
-    /// <summary>
-    /// Removes the marks that outlast a transaction; null if there are none, or they stay until the session is reset.
-    /// <see cref="CommitIfIntact"/> includes it.
-    /// </summary>
+    /// <summary>Removes the marks that outlast a transaction, and may select 0 if it has not found them; null if there are none.</summary>
     public virtual string? Unmark => null;
+
+    /// <summary>Whether <see cref="CommitIfIntact"/> includes <see cref="Unmark"/>.</summary>
+    public virtual bool CommitUnmarks => false;
+
+    /// <summary>Replaces <see cref="Unmark"/> where somebody else may have a transaction, which the next leader must find.</summary>
+    public virtual string? UnmarkIfIdle => null;
 
     /// <summary>Lists the sessions of other leaders whose mark outlasts their transactions, so that they can still write.</summary>
     public virtual string? Stragglers => null;
@@ -215,6 +218,18 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     public virtual void Show(DbConnection connection, DbTransaction? transaction, FencingToken token)
     {
     }
+
+    /// <summary>Whether to send <see cref="Unmark"/>. A job's next tick is a new leader, so its marks are always removed.</summary>
+    /// <param name="token">The marks' token.</param>
+    /// <param name="willClose">Whether the connection is closed before it serves anybody else.</param>
+    public virtual bool NeedsUnmark(FencingToken token, bool willClose) => token.Origin is not null && Unmark is not null;
+
+    public virtual void OnUnmarked(DbConnection connection, FencingToken token)
+    {
+    }
+
+    /// <summary>Call it before each <see cref="Lock"/> or <see cref="MarkSession"/>. Returns what must precede that statement.</summary>
+    internal virtual string OnMarking(DbConnection connection) => "";
 
     /// <summary>Keeps a statement on sessions from taking the snapshot of a work's transaction, which has locked the row.</summary>
     internal virtual string AfterLock(string statement) => statement;

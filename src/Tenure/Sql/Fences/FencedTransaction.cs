@@ -26,6 +26,9 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     /// <summary>The run of a job that makes this transaction, if any.</summary>
     protected virtual TickAttempt? Attempt => tick is null ? TickAttempt.Current : TickAttempt.Of(tick);
 
+    /// <summary>Whether the connection was opened for this transaction.</summary>
+    protected virtual bool WillClose => _wasClosed;
+
     protected bool HasTick => tick is not null;
 
     protected IsolationLevel Level => level;
@@ -76,6 +79,8 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         catch (Exception exception)
         {
             if (exception is FenceException ofFence) FailedWrites.Report(token, ofFence);
+            // A refused transaction takes the marks, too.
+            _isMarked |= exception is FenceRefusedException && !WillClose && On(connection) is null;
             commit?.Failure = exception;
             _claim?.Abandon();
             if (_claim is not null && _transaction is not null) await _claim.RestoreDatabaseAsync(_transaction);
@@ -101,14 +106,15 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     {
         await CompleteAsync(transaction, HasTick ? Row.Table.CommitAfterEffect : Row.Table.CommitIfIntact);
         if (Row.Table.CommitIfIntact is null) await transaction.CommitAsync();
-        else _isMarked = false;
+        _isMarked = !Row.Table.CommitUnmarks;
+        if (!_isMarked) Row.Table.OnUnmarked(connection, token);
     });
 
     /// <summary>Rolls back what is not committed, and leaves the connection as it was found.</summary>
     protected virtual async Task EndAsync()
     {
         await Rollback.OrCloseAsync(_transaction, connection);
-        if (_isMarked) await Row.UnmarkAsync(token);
+        if (_isMarked) await Row.UnmarkAsync(token, WillClose);
         if (_wasClosed) await connection.CloseAsync();
     }
 

@@ -225,7 +225,7 @@ internal sealed class ReopenCheck
     private void MarkSession()
     {
         _row.Provider.ExcludeFromPool(_connection);
-        _row.Check(_row.Table.MarkSession!, _token);
+        _row.Check(_row.Table.OnMarking(_connection) + _row.Table.MarkSession, _token);
     }
 
     private void MakeReadOnly()

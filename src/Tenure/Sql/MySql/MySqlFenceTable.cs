@@ -1,3 +1,5 @@
+using System.Data.Common;
+
 namespace Tenure;
 
 /// <summary>The table of fences on MariaDB and MySQL.</summary>
@@ -61,7 +63,7 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
     /// </remarks>
     public override string Lock => field ??= $"""
         SELECT format, number, token, 0,
-            GET_LOCK({Mark("@token", "CONNECTION_ID()")}, 0), GET_LOCK({Mark(Election(Name), "CONNECTION_ID()")}, 0){AndUnreset},
+            {Take(Mark("@token", "CONNECTION_ID()"))}, {Take(Mark(Election(Name), "CONNECTION_ID()"))},
             CONNECTION_ID()
         FROM {Name} WHERE scope = @scope LOCK IN SHARE MODE
         """;
@@ -112,14 +114,23 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
     public override string Holders => Stragglers;
 
     /// <remarks>
-    /// A mark stays until the driver takes the connection from its pool again. Until then, the session may write what no
-    /// transaction fences: TRUNCATE has committed it early, or a deadlock has taken it back.
+    /// A mark stays until <see cref="Unmark"/>, or until the session is reset or closed. Until then, the session may write what
+    /// no transaction fences: TRUNCATE has committed it early, or a deadlock has taken it back.
     /// </remarks>
     public override string Stragglers => SessionsWith(Election(Name));
 
     public override string IdleStragglers => SessionsWith(Election(Name), " AND session.command = 'Sleep'");
 
     public override string MarkSession => Lock;
+
+    /// <remarks>After a USE, the election's mark has another name, and both marks stay.</remarks>
+    public override string Unmark => field ??= $"""
+        (SELECT IF(RELEASE_LOCK({Mark(Election(Name, ScopeParameter), "CONNECTION_ID()")}),
+            RELEASE_LOCK({Mark("@token", "CONNECTION_ID()")}) IS TRUE, 0))
+        """;
+
+    /// <remarks>MySQL has no variable that shows a transaction, but this SET fails in one. A fenced session can write anyway.</remarks>
+    public override string UnmarkIfIdle => field ??= $"DO 0; SET TRANSACTION READ WRITE; {Unmark}";
 
     /// <remarks>A server that has restarted uses the numbers again. The mark spares all sessions but this leader's.</remarks>
     public override string EndLost => field ??= $"DO 0; KILL IF(IS_USED_LOCK({Mark("@token", "@lost")}) = @lost, @lost, 0)";
@@ -133,9 +144,8 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
     protected virtual string ConditionScope => Election(Name);
 
     /// <summary>The marks that a condition takes only for the guards.</summary>
-    protected virtual string AndConditionMarks => AndUnreset;
-
-    private string AndUnreset => PoolKeepsMarks ? $" AND GET_LOCK({MySqlPool.UnresetMark}, 0) = 1" : "";
+    /// <remarks>A condition is text, so it can reach a session that <see cref="MySqlSession"/> does not know.</remarks>
+    protected virtual string AndConditionMarks => PoolKeepsMarks ? $" AND GET_LOCK({MySqlPool.UnresetMark}, 0) = 1" : "";
 
     /// <remarks>
     /// KILL allows no subquery, and no session has the number 0. The variable is in an executable comment, because the
@@ -155,10 +165,40 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
         + $"AND GET_LOCK({Mark(ConditionScope, "CONNECTION_ID()")}, 0) = 1{AndConditionMarks} "
         + "LIMIT 1 LOCK IN SHARE MODE) AS once)";
 
+    public override void Show(DbConnection connection, DbTransaction? transaction, FencingToken token)
+    {
+        if (!PoolKeepsMarks) return;
+        if (transaction is null) MySqlSession.OnCondition(connection);
+        else MySqlSession.Of(connection)?.OnMarked(MarksOf(token));
+    }
+
+    /// <remarks>A pool that resets its sessions saves the round trip.</remarks>
+    public override bool NeedsUnmark(FencingToken token, bool willClose) =>
+        PoolKeepsMarks || !willClose || base.NeedsUnmark(token, willClose);
+
+    public override void OnUnmarked(DbConnection connection, FencingToken token)
+    {
+        if (PoolKeepsMarks) MySqlSession.Of(connection)?.OnUnmarked(MarksOf(token));
+    }
+
+    internal override string OnMarking(DbConnection connection)
+    {
+        if (!PoolKeepsMarks) return "";
+        if (MySqlSession.Of(connection) is not { } session) return $"DO GET_LOCK({MySqlPool.UnresetMark}, 0);\n";
+        session.OnMarking();
+        return "";
+    }
+
     internal override string AfterLock(string statement) => statement.Replace(
         $"FROM {Name} AS fence",
         $"FROM (SELECT scope, number FROM {Name} WHERE scope = @scope LOCK IN SHARE MODE) AS fence",
         StringComparison.Ordinal);
+
+    /// <summary>A session holds a lock as often as it has taken it, and <see cref="Unmark"/> releases it once.</summary>
+    protected virtual string Take(string mark) => $"COALESCE(IS_USED_LOCK({mark}), GET_LOCK({mark}, 0))";
+
+    /// <summary>Identifies what one <see cref="Unmark"/> removes.</summary>
+    protected virtual object MarksOf(FencingToken token) => (Name, token);
 
     /// <summary>Lists the session if it has a mark of the election, in a form that KILL itself can evaluate.</summary>
     protected virtual string MarkOwners(long session) =>

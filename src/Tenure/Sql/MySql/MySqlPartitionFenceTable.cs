@@ -37,6 +37,8 @@ internal sealed class MySqlPartitionFenceTable(string name) : MySqlFenceTable(na
 
     public override string CommitAfterEffect => $"{Commit}; {Forget}";
 
+    public override bool CommitUnmarks => true;
+
     public override string Unmark => $"DO 0; {Forget}";
 
     public override string Holders => $"{Stragglers} UNION {SessionsWith(ConditionMark(Name, "scope"))}";
@@ -51,6 +53,11 @@ internal sealed class MySqlPartitionFenceTable(string name) : MySqlFenceTable(na
 
     protected override string MarkOwners(long session) =>
         $"{base.MarkOwners(session)}, IS_USED_LOCK({Mark(ConditionMark(Name, ScopeParameter), $"{session}")})";
+
+    protected override string Take(string mark) => $"GET_LOCK({mark}, 0)";
+
+    /// <remarks>All partitions and jobs share the session's variables.</remarks>
+    protected override object MarksOf(FencingToken token) => nameof(MySqlPartitionFenceTable);
 
     private static string IfHeld(string mark) => $"IF(IS_USED_LOCK({mark}) IS NULL, NULL, {mark})";
 }

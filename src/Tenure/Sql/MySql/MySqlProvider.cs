@@ -121,11 +121,16 @@ internal sealed class MySqlProvider : SqlProvider
         return showsPassword || connection.GetType().Namespace != MySqlPool.OraclesDriver ? await CloneWithoutPoolAsync(connection) : null;
     }
 
+    /// <remarks>A wrong yes would mark each later session of the connection, which then could not return to the pool.</remarks>
+    public override bool WasInterrupted(DbConnection connection, DbTransaction transaction) =>
+        !(transaction.GetType().Namespace == MySqlPool.OraclesDriver && MySqlSession.HasOraclesEnded(transaction))
+        && base.WasInterrupted(connection, transaction);
+
     public override Func<bool>? WatchLoss(DbConnection connection, DbTransaction? transaction) => connection.GetType().Namespace switch
     {
         _ when transaction is null => null,
-        "MySqlConnector" => () => WasInterrupted(connection, transaction),
-        MySqlPool.OraclesDriver => MySqlPool.WatchOraclesSession(connection),
+        MySqlPool.Connector => () => WasInterrupted(connection, transaction),
+        MySqlPool.OraclesDriver => MySqlSession.WatchOracles(connection),
         _ => null,
     };
 
@@ -137,8 +142,10 @@ internal sealed class MySqlProvider : SqlProvider
     /// </remarks>
     public override object ContentParameter(ReadOnlyMemory<byte> content) => Convert.ToHexString(content.Span);
 
+    public override bool PoolKeepsMarks(DbConnection connection) => MySqlPool.KeepsMarks(connection);
+
     public override string? FindPoolFix(DbConnection connection) =>
-        MySqlPool.KeepsMarks(connection) ? MySqlPool.Fix : null;
+        PoolKeepsMarks(connection) && MySqlSession.Of(connection) is null ? MySqlPool.Fix : null;
 
     /// <remarks>The script runs each command in a procedure, where only MariaDB can create a trigger.</remarks>
     public override string IdempotentGuardScript(TableGuard guard, IEnumerable<string> contextOptions)

@@ -44,6 +44,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     public bool HasCommitted { get; private set; }
 
+    protected override bool WillClose => true;
+
     /// <summary>Returns null unless the run is atomic, and its work has begun.</summary>
     public static AtomicTransaction? Of(IEffect? run) => run?.Features.Find<AtomicTransaction>();
 

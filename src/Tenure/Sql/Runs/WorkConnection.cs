@@ -207,7 +207,7 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
     {
         CheckedTransaction.OnEnded(driver);
         ReopenCheck.Stop(driver);
-        return driver.State == ConnectionState.Open ? Fence.Row(driver, Token).UnmarkAsync(Token) : Task.CompletedTask;
+        return driver.State == ConnectionState.Open ? Fence.Row(driver, Token).UnmarkAsync(Token, willClose: true) : Task.CompletedTask;
     }
 
     /// <summary>Refuses what is known to be wrong without a round trip. Only the database's check makes a write safe.</summary>
