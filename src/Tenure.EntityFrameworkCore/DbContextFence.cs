@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Net.Sockets;
+using System.Runtime.ExceptionServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -76,7 +77,10 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         CallerContext.Leave();
         using IDisposable outside = Leadership.Leave();
         await using AsyncServiceScope scope = services.CreateAsyncScope();
-        if (TryResolve(scope, out Exception? failure) is not { } context) return Defer(failure!.Message, withoutDatabase);
+        TContext? context = TryResolve(scope, out Exception? failure);
+        // With ServerVersion.AutoDetect, an outage shows here. It must not pass for a missing tenant, which needs no raise.
+        if (failure is DbException { IsTransient: true }) ExceptionDispatchInfo.Throw(failure);
+        if (context is null) return Defer(failure!.Message, withoutDatabase);
         bool isOpen = false;
         Spare.CountOpening(1);
         try

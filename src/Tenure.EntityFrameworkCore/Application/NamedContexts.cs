@@ -139,6 +139,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
 
     private DefaultContext FindDefault(IServiceProvider host)
     {
+        foreach (Type type in Types) ContextWait.UntilCreatable(host, type);
         // A test may have moved only some contexts to memory.
         var located = InScope(host, Locate).OrderBy(each => !each.Database.IsRelational).ToArray();
         if (located is not [var first, ..]) return new(Types.First(), Database: null, SearchPaths: 0);

@@ -67,6 +67,7 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
     /// <summary>A context that reaches the database under another name is missed, and its first write is reported.</summary>
     private async Task AddNeighborsAsync(FenceRegistration named, Dictionary<Type, SqlFence> fences)
     {
+        ContextWait.UntilCreatable(host, named.Context);
         using IDisposable outside = Leadership.Leave();
         await using AsyncServiceScope scope = host.CreateAsyncScope();
         Location? database = Locate(scope.ServiceProvider, named.Context);

@@ -34,6 +34,11 @@ internal static partial class HostLogMessages
         + "Register a migration with RunAtStartup, so that requests and work wait for it")]
     public static partial void FenceAwaited(this ILogger logger, string election, TimeSpan limit, string services);
 
+    [LoggerMessage(569, LogLevel.Warning,
+        "The host's start waits, because {Context} cannot be created without its database: {Reason} "
+        + "To start without it, replace ServerVersion.AutoDetect with a fixed version")]
+    public static partial void ContextAwaited(this ILogger logger, string context, string reason);
+
     [LoggerMessage(555, LogLevel.Warning,
         "Election '{Election}': a decorator of IHostedService wraps Tenure's own service, so other hosted services may stop before "
         + "the work has ended. Decorate before you add the election, or forward IHostedLifecycleService")]

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Tenure;
 using Tenure.Startup;
 
 namespace Microsoft.Extensions.Hosting;

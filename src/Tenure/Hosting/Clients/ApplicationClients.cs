@@ -91,7 +91,11 @@ internal sealed class ApplicationClients
 
     /// <summary>All elections get the same instance, so that they share their connections.</summary>
     /// <exception cref="UnknownClientException">The type is no context of this host, or has no database.</exception>
-    public DbDataSource DatabaseOf(Type context) => _contexts.GetOrAdd(context, type => new ContextDataSource(_services, type));
+    public DbDataSource DatabaseOf(Type context) => _contexts.GetOrAdd(context, type =>
+    {
+        ContextWait.UntilCreatable(_services, type);
+        return new ContextDataSource(_services, type);
+    });
 
     /// <summary>Says that a name is unknown, and which names are known.</summary>
     /// <param name="name">The name that was not found.</param>

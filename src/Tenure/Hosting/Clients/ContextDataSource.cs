@@ -36,7 +36,7 @@ internal sealed class ContextDataSource : DbDataSource
         _context = context;
         try
         {
-            _original = ReadConnection();
+            _original = ReadConnection(services, context);
         }
         catch (Exception exception)
         {
@@ -65,7 +65,7 @@ internal sealed class ContextDataSource : DbDataSource
     {
         try
         {
-            DbConnection latest = ReadConnection();
+            DbConnection latest = ReadConnection(_services, _context);
             // Without a name of its own, a database of PostgreSQL has the user's.
             bool hasSameName = latest.Database == _original.Database;
             if (hasSameName && WithoutCredentials(latest.ConnectionString).EquivalentTo(WithoutCredentials(ConnectionString)))
@@ -125,15 +125,15 @@ internal sealed class ContextDataSource : DbDataSource
         return (DbConnection)getConnection.Invoke(null, BindingFlags.DoNotWrapExceptions, binder: null, [database], culture: null)!;
     }
 
-    private DbConnection ReadConnection()
+    public static DbConnection ReadConnection(IServiceProvider services, Type context)
     {
         // A work may cause a new connection, but this context is not that work's.
         using IDisposable outside = Leadership.Leave();
-        AsyncServiceScope scope = _services.CreateAsyncScope();
+        AsyncServiceScope scope = services.CreateAsyncScope();
         try
         {
-            DbConnection connection = ConnectionOf(scope.ServiceProvider.GetService(_context)
-                ?? throw new NotSupportedException($"it is not registered; call AddDbContext<{_context.Name}>"));
+            DbConnection connection = ConnectionOf(scope.ServiceProvider.GetService(context)
+                ?? throw new NotSupportedException($"it is not registered; call AddDbContext<{context.Name}>"));
             return string.IsNullOrEmpty(connection.ConnectionString)
                 ? throw new NotSupportedException("it has no connection string")
                 : Copy(connection);

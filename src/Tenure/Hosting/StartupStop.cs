@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Hosting;
 
-namespace Tenure.Startup;
+namespace Tenure;
 
-/// <summary>Lets a process that is stopped in a startup step cancel that step, and end with an error instead of a crash.</summary>
+/// <summary>Lets a process that is stopped during its startup cancel the present step, and end with an error instead of a crash.</summary>
 internal static class StartupStop
 {
     /// <summary>Handles signals as the host does after its start. Otherwise they end the process, and its statement runs on.</summary>
