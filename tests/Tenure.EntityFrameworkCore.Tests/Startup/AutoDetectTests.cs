@@ -49,9 +49,9 @@ public sealed class AutoDetectTests
         using PortLease closed = PortLease.Take();
         using IHost host = Build($"Server=127.0.0.1;Port={closed.Number}", services => services
             .Configure<HostOptions>(options => options.StartupTimeout = TimeSpan.FromMilliseconds(400))
-            .AddLeaderElection("shop").UseSql());
+            .AddLeaderElection("shop").UseSql().RunOnSchedule<Writer>(Often));
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(Task.Run(() => host.StartAsync()).WaitAsync(Eventually.Deadline));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.Run(() => host.StartAsync()).WaitAsync(Eventually.Deadline));
 
         _log.TextsOf("ContextAwaited").ShouldHaveSingleItem().ShouldContain("AutoDetect");
     }
