@@ -35,7 +35,7 @@ public sealed class AutoDetectTests
 
         await server.KillAsync();
         Task start = Task.Run(() => host.StartAsync());
-        await await Task.WhenAny(start, _log.WaitForAsync("ContextAwaited", nameof(Shop)));
+        await Task.WhenAny(start, _log.WaitForAsync("ContextAwaited", nameof(Shop)));
         await server.ServeAsync();
 
         await start.WaitAsync(Eventually.Deadline);
