@@ -22,7 +22,7 @@ internal abstract partial class SqlProvider
     /// <summary>Whether the pool leaves the marks on a session that returns to it.</summary>
     public virtual bool PoolKeepsMarks(DbConnection connection) => false;
 
-    /// <summary>Returns what to change if the next user of this open connection's session could inherit its marks; otherwise null.</summary>
+    /// <summary>Returns what to change if the next user of this open connection's session could inherit its marks, or null.</summary>
     public virtual string? FindPoolFix(DbConnection connection) => null;
 
     /// <summary>Whether <see cref="FenceTable.End"/> found no such session, or has no right to end it.</summary>
