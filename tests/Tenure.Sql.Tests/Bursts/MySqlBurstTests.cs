@@ -17,7 +17,10 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
     private const int Locked = 5;
 
     private readonly SqlFence _fence = new("shop", new() { LockTimeout = 2 * Eventually.Deadline });
+
+    /// <summary>It has more than the 34 characters that MySQL reserves for <c>DATABASE()</c>.</summary>
     private readonly string _database = $"burst_{Guid.NewGuid():n}";
+
     private readonly List<LeaderElection> _candidates = [];
     private string _connectionString = "";
     private MySqlDataSource _source = null!;
@@ -102,20 +105,19 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
         (await Task.WhenAll(writes)).ShouldAllBe(version => version != null);
     }
 
-    /// <summary>The trigger stands in for another writer who is quick enough to get between a batch and its check.</summary>
+    /// <summary>The trigger stands in for other writers who are quick enough to get between the statements of a batch.</summary>
     [SkippableFact]
     public async Task A_write_that_is_replaced_at_once_is_not_reported_as_refused()
     {
-        IVersionedObject[] records = [.. Open(Jobs(2)).Select(job => job.OpenRecord("notes"))];
-        string?[] versions = await Task.WhenAll(records.Select(record => WriteAsync(record, 0, expected: null)));
-        await AskAsync("CREATE TRIGGER overtake BEFORE UPDATE ON tenure_record FOR EACH ROW SET NEW.version = 'later'");
-        string id = Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData("job-0.record.notes"u8));
-        await using MySqlConnection connection = await _source.OpenConnectionAsync();
-        RecordRows rows = new(SqlProviders.Of(SqlDialect.MySql).Records("tenure_record"), connection, Eventually.Deadline);
+        RecordTable table = SqlProviders.Of(SqlDialect.MySql).Records("tenure_record");
+        await AskAsync($"{table.Create}; INSERT INTO tenure_record VALUES ('a', 'a', 'old', ''), ('b', 'b', 'old', '')");
+        await AskAsync("CREATE TRIGGER t BEFORE UPDATE ON tenure_record FOR EACH ROW SET NEW.version = IF(NEW.id = 'a', 'later', 'old')");
+        await using MySqlConnection connection = new($"{_connectionString};Use Affected Rows=true;Pooling=false");
+        await connection.OpenAsync();
+        RecordWrite write = new("", "new", Content: default, "old");
 
-        object?[] results = rows.Write([new(id, new("", "new", new byte[1], versions[0])), new("gone", new("", "new", new byte[1], "old"))]);
-
-        results[0].ShouldBeSameAs(RecordRows.Overtaken);
+        new RecordRows(table, connection, Eventually.Deadline).Write([new("a", write), new("b", write), new("gone", write)])[..2]
+            .ShouldBe([RecordRows.Overtaken, Request.Skipped]);
     }
 
     [SkippableFact]
@@ -141,7 +143,8 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
     {
         await Task.WhenAll(RaiseAsync("locked", 1), RaiseAsync("ahead", 9), RaiseAsync("damaged", 1), RaiseAsync("sound", 1));
         await AskAsync("UPDATE tenure_fence SET token = 'nonsense' WHERE scope = 'damaged'");
-        await using MySqlConnection locks = await LockAsync("tenure_fence WHERE scope = 'locked'", "tenure_fence WHERE scope = 'shop#sound'");
+        await using MySqlConnection locks =
+            await LockAsync("tenure_fence WHERE scope = 'locked'", "tenure_fence WHERE scope = 'shop#sound'");
         await using MySqlConnection connection = await _source.OpenConnectionAsync();
         string[] jobs = ["locked", "ahead", "damaged", "sound", "new"];
 

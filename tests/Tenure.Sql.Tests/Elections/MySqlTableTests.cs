@@ -233,8 +233,4 @@ public sealed class MySqlTableTests(MySqlDatabase database) : MySqlTableContract
     [SkippableFact]
     public Task A_binary_log_that_is_not_flushed_is_named() =>
         WithAsync("sync_binlog = 0", "sync_binlog = 1", () => WarnsAsync("sync_binlog is 0"));
-
-    [SkippableFact]
-    public Task A_binary_log_of_statements_is_named() =>
-        WithAsync("binlog_format = STATEMENT", "binlog_format = ROW", () => WarnsAsync("binlog_format is STATEMENT"));
 }

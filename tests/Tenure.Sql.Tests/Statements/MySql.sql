@@ -15,6 +15,9 @@ INSERT IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@mem
 -- MySqlFenceTable CannotRaise
 (SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))
 
+-- MySqlFenceTable CommitAfterEffect
+COMMIT AND NO CHAIN NO RELEASE
+
 -- MySqlFenceTable CommitIfIntact
 RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE
 
@@ -65,6 +68,12 @@ SELECT format, number, token, 0,
     COALESCE(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0)), COALESCE(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID())), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)),
     CONNECTION_ID()
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE
+
+-- MySqlFenceTable LockForTick
+SELECT format, number, token, 0,
+    COALESCE(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0)), COALESCE(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID())), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)),
+    CONNECTION_ID()
+FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')
 
 -- MySqlFenceTable LockOwned
 SELECT format, number, token, 0,
@@ -694,8 +703,13 @@ INSERT IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@mem
 -- MySqlPartitionFenceTable CannotRaise
 (SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))
 
+-- MySqlPartitionFenceTable CommitAfterEffect
+COMMIT AND NO CHAIN NO RELEASE; SET /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')),
+    /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')), /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
+
 -- MySqlPartitionFenceTable CommitIfIntact
-RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
+RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE; SET /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')),
+    /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')), /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
 
 -- MySqlPartitionFenceTable Condition
 EXISTS (SELECT 1 FROM (SELECT 1 FROM the_name WHERE scope=_ascii x'7468655F73636F7065' AND token=_ascii x'7468655F73636F7065233740746865253230686F6C646572' AND number=7 AND format=1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(token, 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.condition.', CONNECTION_ID()), 0) = 1 LIMIT 1 LOCK IN SHARE MODE) AS once)
@@ -747,26 +761,39 @@ SELECT token FROM the_name WHERE token IS NOT NULL
 SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
     CONNECTION_ID()
-FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
-SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
+FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; SET /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')),
+    /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')),
+    /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
     /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope,
     /*! @tenure_membership */ = @membership
+
+-- MySqlPartitionFenceTable LockForTick
+SELECT format, number, token, 0,
+    GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
+    CONNECTION_ID()
+FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; SET /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')),
+    /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')),
+    /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
+    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope,
+    /*! @tenure_membership */ = @membership, completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')
 
 -- MySqlPartitionFenceTable LockOwned
 SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
     CONNECTION_ID()
-FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
-SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
+FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; SET /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')),
+    /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')),
+    /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
     /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope,
-    /*! @tenure_membership */ = @membership; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'); SAVEPOINT tenure_fence
+    /*! @tenure_membership */ = @membership, completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'); SAVEPOINT tenure_fence
 
 -- MySqlPartitionFenceTable MarkSession
 SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0),
     CONNECTION_ID()
-FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
-SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
+FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; SET /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')),
+    /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')),
+    /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
     /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope,
     /*! @tenure_membership */ = @membership
 
@@ -826,13 +853,23 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
     AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)
 
 -- MySqlPartitionFenceTable Unmark
-DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
+DO 0; SET /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')),
+    /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')), /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
 
 -- MySqlPartitionFenceTable UnmarkIfIdle
-DO 0; SET TRANSACTION READ WRITE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
+DO 0; SET TRANSACTION READ WRITE; DO 0; SET /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')),
+    /*! @tenure_released */ = RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')), /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
 
 -- MySqlPartitionStatements Add
 INSERT IGNORE INTO the_table (scope, format, number, token) SELECT scope, 1, number, token FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
+    scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
+    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted
+
+-- MySqlPartitionStatements AddJobs
+INSERT IGNORE INTO the_table (scope, format, number, token) SELECT scope, 1, number, token FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
+    scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
+    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted
+UNION ALL SELECT CONCAT(CONVERT(@scope USING ascii) COLLATE ascii_bin, '#', wanted.scope), 1, 0, NULL FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
     scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
     number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted
 
@@ -840,6 +877,18 @@ INSERT IGNORE INTO the_table (scope, format, number, token) SELECT scope, 1, num
 INSERT IGNORE INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
     scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
     number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted; COMMIT AND NO CHAIN NO RELEASE
+
+-- MySqlPartitionStatements FindJobs
+(SELECT wanted.scope, fence.scope IS NULL OR membership.scope IS NULL
+FROM the_table AS provisioned STRAIGHT_JOIN JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
+    scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
+    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted
+LEFT JOIN the_table AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope
+LEFT JOIN the_table AS membership FORCE INDEX (PRIMARY) ON membership.scope = CONCAT(CONVERT(@scope USING ascii) COLLATE ascii_bin, '#', wanted.scope)
+WHERE provisioned.scope = @scope AND provisioned.format = 1 AND IF(provisioned.token IS NULL, provisioned.number = 0,
+    provisioned.number > 0 AND INSTR(provisioned.token, CONCAT(provisioned.scope, '#', provisioned.number, x'40')) = 1 AND RIGHT(provisioned.token, 1) <> x'40') AND (@trusted OR fence.number > 0)
+    AND (fence.scope IS NULL OR (fence.number < wanted.number AND fence.format = 1 AND IF(fence.token IS NULL, fence.number = 0,
+    fence.number > 0 AND INSTR(fence.token, CONCAT(fence.scope, '#', fence.number, x'40')) = 1 AND RIGHT(fence.token, 1) <> x'40'))))
 
 -- MySqlPartitionStatements List
 SELECT fence.format, fence.number, fence.token, fence.scope FROM the_table AS fence WHERE substr(scope, 1, length(@scope)) = @scope
@@ -859,6 +908,22 @@ UPDATE (SELECT wanted.* FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMN
 SET fence.number = wanted.number, fence.token = wanted.token WHERE fence.number < wanted.number AND fence.format = 1;
 COMMIT AND NO CHAIN NO RELEASE
 
+-- MySqlPartitionStatements RaiseJobs
+/*M! SET STATEMENT sql_safe_updates = 0 FOR */
+UPDATE (SELECT wanted.* FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
+    scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
+    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted STRAIGHT_JOIN the_table AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope WHERE fence.number < wanted.number AND fence.format = 1 LIMIT 2147483647 FOR UPDATE /*!80000 OF fence */ SKIP LOCKED) AS wanted STRAIGHT_JOIN the_table AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope
+SET fence.number = wanted.number, fence.token = wanted.token WHERE fence.number < wanted.number AND fence.format = 1;
+COMMIT AND NO CHAIN NO RELEASE;
+SELECT wanted.scope FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
+    scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
+    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted STRAIGHT_JOIN the_table AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope
+WHERE fence.token = wanted.token AND wanted.scope NOT IN (SELECT scope FROM (SELECT DISTINCT marks.scope
+FROM (SELECT scope, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_table'))), '.', scope), 256), 40), '.', SPACE(0)) AS mark FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
+    scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
+    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted LIMIT 2147483647) AS marks
+JOIN information_schema.processlist AS session WHERE IS_USED_LOCK(CONCAT(marks.mark, session.id)) = session.id LIMIT 2147483647) AS marked)
+
 -- MySqlPartitionStatements Read
 (SELECT fence.format, fence.number, fence.token, fence.scope FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
     scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
@@ -872,14 +937,14 @@ INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @fi
 
 -- MySqlPositionTables AdvanceAndRead
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @first) ON DUPLICATE KEY UPDATE number = number + @step;
-SELECT number, UNIX_TIMESTAMP(), DATABASE() FROM the_fences_position WHERE scope = @scope AND kind = @kind FOR UPDATE
+SELECT number, UNIX_TIMESTAMP(), CAST(DATABASE() AS char(64)) FROM the_fences_position WHERE scope = @scope AND kind = @kind FOR UPDATE
 
 -- MySqlPositionTables Append
 SAVEPOINT tenure_log; ROLLBACK TO SAVEPOINT tenure_log;
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @first) ON DUPLICATE KEY UPDATE number = number + @step;
 INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, COALESCE(UNHEX(@content), x'') FROM the_fences_position WHERE scope = @scope AND kind = @kind;
 RELEASE SAVEPOINT tenure_log;
-SELECT number, UNIX_TIMESTAMP(), DATABASE() FROM the_fences_position WHERE scope = @scope AND kind = @kind FOR UPDATE
+SELECT number, UNIX_TIMESTAMP(), CAST(DATABASE() AS char(64)) FROM the_fences_position WHERE scope = @scope AND kind = @kind FOR UPDATE
 
 -- MySqlPositionTables BeginEffect
 SAVEPOINT tenure_tick
@@ -896,22 +961,22 @@ CREATE TABLE IF NOT EXISTS the_fences_position (
 SELECT CONCAT(QUOTE(LEFT(CURRENT_USER(), CHAR_LENGTH(CURRENT_USER()) - LOCATE('@', REVERSE(CURRENT_USER())))), '@', QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))
 
 -- MySqlPositionTables EndEffect
-RELEASE SAVEPOINT tenure_tick
+RELEASE SAVEPOINT tenure_tick; USE `the_session`
 
 -- MySqlPositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
 
 -- MySqlPositionTables LockClaim
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, 'tick', @first), (@scope, 'transaction', 0), (@scope, 'ledger', 0) ON DUPLICATE KEY UPDATE number = number;
-SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'tick' FOR UPDATE;
-SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'transaction' FOR UPDATE;
-SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'ledger' FOR UPDATE
+(SELECT number, UNIX_TIMESTAMP(), CAST(DATABASE() AS char(64)), kind FROM the_fences_position WHERE scope = @scope AND kind = 'tick' FOR UPDATE)
+UNION ALL (SELECT number, UNIX_TIMESTAMP(), CAST(DATABASE() AS char(64)), kind FROM the_fences_position WHERE scope = @scope AND kind = 'transaction' FOR UPDATE)
+UNION ALL (SELECT number, UNIX_TIMESTAMP(), CAST(DATABASE() AS char(64)), kind FROM the_fences_position WHERE scope = @scope AND kind = 'ledger' FOR UPDATE)
 
 -- MySqlPositionTables LockClaimInSnapshot
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, 'tick', @first), (@scope, 'transaction', 0), (@scope, 'ledger', 0) ON DUPLICATE KEY UPDATE number = number;
-SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'tick';
-SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'transaction';
-SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'ledger'
+SELECT number, UNIX_TIMESTAMP(), CAST(DATABASE() AS char(64)), kind FROM the_fences_position WHERE scope = @scope AND kind = 'tick';
+SELECT number, UNIX_TIMESTAMP(), CAST(DATABASE() AS char(64)), kind FROM the_fences_position WHERE scope = @scope AND kind = 'transaction';
+SELECT number, UNIX_TIMESTAMP(), CAST(DATABASE() AS char(64)), kind FROM the_fences_position WHERE scope = @scope AND kind = 'ledger'
 
 -- MySqlPositionTables LogName
 the_fences_log
@@ -920,10 +985,8 @@ the_fences_log
 the_fences_position
 
 -- MySqlPositionTables Put
-INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind0, @next0)
-ON DUPLICATE KEY UPDATE number = @next0;
-INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind1, @next1)
-ON DUPLICATE KEY UPDATE number = @next1
+INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind0, @next0), (@scope, @kind1, @next1)
+ON DUPLICATE KEY UPDATE number = CASE kind WHEN @kind0 THEN @next0 WHEN @kind1 THEN @next1 END
 
 -- MySqlPositionTables ReadAll
 SELECT kind, number FROM the_fences_position WHERE scope = @scope
@@ -969,10 +1032,7 @@ SELECT routine_name FROM information_schema.routines
 WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')
 
 -- MySqlRecordTable (literal)
-ROLLBACK AND NO CHAIN RELEASE
-
--- MySqlRecordTable (literal)
-SELECT REPLACE(CONCAT(@@global.read_only, @@global.innodb_read_only), 'OFF', '0')
+SELECT REPLACE(CONCAT(@@global.read_only, @@global.innodb_read_only), 'OFF', '0') = '00'
 
 -- MySqlRecordTable (literal)
 SHOW GLOBAL VARIABLES
@@ -988,12 +1048,18 @@ CREATE TABLE IF NOT EXISTS the_name (
 -- MySqlRecordTable Encode
 7468655F74657874
 
+-- MySqlRecordTable EndSession
+ROLLBACK AND NO CHAIN RELEASE
+
+-- MySqlRecordTable FindFree
+SELECT id, version, REPLACE(CONCAT(@@global.read_only, @@global.innodb_read_only), 'OFF', '0') = '00' FROM the_name FORCE INDEX (PRIMARY) WHERE id IN (@id, @id1) FOR UPDATE /*!80001 SKIP LOCKED */ /*M!100600 SKIP LOCKED */; COMMIT AND NO CHAIN NO RELEASE
+
 -- MySqlRecordTable Grant
 GRANT SELECT, INSERT, UPDATE ON the_name TO the_user
 
 -- MySqlRecordTable Insert
 INSERT IGNORE INTO the_name (id, name, version, content)
-VALUES (@id, CONVERT(UNHEX(@name) USING utf8mb4), @version, UNHEX(@content)); COMMIT AND NO CHAIN NO RELEASE
+VALUES (@id, CONVERT(UNHEX(@name) USING utf8mb4), @version, UNHEX(@content)), (@id1, CONVERT(UNHEX(@name1) USING utf8mb4), @version1, UNHEX(@content1)); COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlRecordTable List
 SELECT CAST(name AS BINARY) FROM the_name WHERE name LIKE @pattern; COMMIT AND NO CHAIN NO RELEASE
@@ -1002,10 +1068,11 @@ SELECT CAST(name AS BINARY) FROM the_name WHERE name LIKE @pattern; COMMIT AND N
 the_name
 
 -- MySqlRecordTable Read
-SELECT version, content FROM the_name WHERE id = @id; COMMIT AND NO CHAIN NO RELEASE
+SELECT version, content, id FROM the_name WHERE id IN (@id, @id1); COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlRecordTable Update
-UPDATE the_name SET version = @version, content = UNHEX(@content) WHERE id = @id AND version = @expected; COMMIT AND NO CHAIN NO RELEASE
+UPDATE the_name FORCE INDEX (PRIMARY) SET content = UNHEX(CASE id WHEN @id THEN @content WHEN @id1 THEN @content1 END), version = CASE id WHEN @id THEN @version WHEN @id1 THEN @version1 END
+WHERE id IN (@id, @id1) AND version = CASE id WHEN @id THEN @expected WHEN @id1 THEN @expected1 END; COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlServerStatements ReadTime
 (SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01 00:00:00', UTC_TIMESTAMP(6)) DIV 1000)

@@ -195,6 +195,9 @@ COMMIT
 SELECT current_setting('transaction_read_only') = 'on' OR NULLIF(to_regclass('the_name') IS NULL, true)
     OR EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = to_regclass('the_name'))
 
+-- PostgresFenceTable CommitAfterEffect
+COMMIT
+
 -- PostgresFenceTable CommitIfIntact
 SAVEPOINT tenure;COMMIT
 
@@ -277,6 +280,9 @@ SELECT scope, number FROM the_name
 SELECT token FROM the_name WHERE token IS NOT NULL
 
 -- PostgresFenceTable Lock
+SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true)),txid_current()FROM the_name WHERE scope=@scope FOR SHARE
+
+-- PostgresFenceTable LockForTick
 SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true)),txid_current()FROM the_name WHERE scope=@scope FOR SHARE
 
 -- PostgresFenceTable LockOwned
@@ -602,9 +608,6 @@ INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, @conte
 -- PostgresPositionTables BeginEffect
 DECLARE tenure_tick CURSOR WITH HOLD FOR
 SELECT CAST('The work of ExecuteOnceAsync must not commit' || left(CAST(random() AS text), 0) AS integer)
-
--- PostgresPositionTables CommitAfterEffect
-COMMIT
 
 -- PostgresPositionTables Create
 DO $$ BEGIN IF has_table_privilege(to_regclass('the_fences_position'), 'INSERT') IS NOT TRUE

@@ -79,6 +79,12 @@ IF APPLOCK_MODE('public', @mark, 'Session') = 'NoLock' EXEC sys.sp_getapplock @m
 SELECT format, number, token, number - (SELECT seen.number FROM dbo.the_name AS seen WHERE seen.id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))))
 FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
 
+-- SqlServerFenceTable LockForTick
+DECLARE @mark nvarchar(255) = CONCAT(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), CONVERT(char(16), CAST(@number AS binary(8)), 2));
+IF APPLOCK_MODE('public', @mark, 'Session') = 'NoLock' EXEC sys.sp_getapplock @mark, 'Shared', 'Session';
+SELECT format, number, token, number - (SELECT seen.number FROM dbo.the_name AS seen WHERE seen.id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))))
+FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
+
 -- SqlServerFenceTable LockOwned
 DECLARE @mark nvarchar(255) = CONCAT(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), CONVERT(char(16), CAST(@number AS binary(8)), 2));
 IF APPLOCK_MODE('public', @mark, 'Session') = 'NoLock' EXEC sys.sp_getapplock @mark, 'Shared', 'Session';

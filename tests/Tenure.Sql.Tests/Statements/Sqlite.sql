@@ -22,6 +22,9 @@ SELECT token FROM the_name WHERE token IS NOT NULL
 -- SqliteFenceTable Lock
 UPDATE the_name SET number = number WHERE 0; SELECT format, number, token, 0 FROM the_name WHERE scope = @scope
 
+-- SqliteFenceTable LockForTick
+UPDATE the_name SET number = number WHERE 0; SELECT format, number, token, 0 FROM the_name WHERE scope = @scope
+
 -- SqliteFenceTable LockOwned
 UPDATE the_name SET number = number WHERE 0; SELECT format, number, token, 0 FROM the_name WHERE scope = @scope
 

@@ -82,6 +82,7 @@ internal static partial class StatementCatalog
         Type type when type == typeof(string) => $"the_{parameter.Name}",
         Type type when type == typeof(bool) => true,
         Type type when type == typeof(long) => 53L,
+        Type type when type == typeof(int) => 2,
         Type type when type == typeof(IEnumerable<(string, string)>) => new[] { ("@kind0", "@next0"), ("@kind1", "@next1") },
         Type type when type == typeof(TimeSpan) => TimeSpan.FromSeconds(5),
         Type type when type == typeof(FencingToken) => FencingToken.Create("the_scope", 7, "the holder"),

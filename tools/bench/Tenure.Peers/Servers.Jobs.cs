@@ -10,7 +10,8 @@ internal sealed partial class Servers
 {
     public async Task<JobServer> StartForJobsAsync(JobSettings settings, CancellationToken cancellationToken)
     {
-        string direct = await (settings.IsMySql ? StartMySqlAsync(settings.MySql, cancellationToken) : StartPostgresAsync(cancellationToken));
+        string direct =
+            await (settings.IsMySql ? StartMySqlAsync(settings.MySql, cancellationToken) : StartPostgresAsync(cancellationToken));
         Process process = _processes[^1];
         JobServer server = new(direct, settings.UsesPooler ? StartPooler(direct) : direct, process.Id, settings.IsMySql)
         {

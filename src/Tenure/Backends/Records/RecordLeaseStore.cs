@@ -17,6 +17,9 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     private readonly StoreChecks _checks;
     private readonly CheckedTime _date;
 
+    /// <summary>In a burst, a campaign follows a read at once. Its take checks the version, so it need not wait for another.</summary>
+    private RecordSnapshot? _readAsFree;
+
     private RecordLeaseStore(ElectionContext context, Func<string, IVersionedObject> records, RecordElectionOptions settings)
     {
         _context = context;
@@ -64,7 +67,8 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     public async Task<RecordSnapshot> BeginAttemptAsync(CancellationToken cancellationToken)
     {
         await CheckDateAsync(cancellationToken);
-        if (_checks.AreSettingsChecked) return await ReadAsync(cancellationToken);
+        RecordSnapshot? free = Interlocked.Exchange(ref _readAsFree, null);
+        if (_checks.AreSettingsChecked) return free ?? await ReadAsync(cancellationToken);
         IReadOnlyList<string> warnings = await Client.CheckStoreAsync(cancellationToken);
         RecordSnapshot first = await ReadAsync(cancellationToken);
         if (first.Leader is not null) await Probe.CheckAsStandbyAsync(first.Record!, cancellationToken);
@@ -98,7 +102,9 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
         object state = (found?.Version, record?.Write);
         TimeSpan remaining = _timer.Observe(state, duration);
         if (!mayBeHeld && record?.Holder is not null) remaining = remaining.AtMost(HolderTimer.Observe(state, duration));
-        return new RecordSnapshot(record, found?.Version, remaining);
+        RecordSnapshot snapshot = new(record, found?.Version, remaining);
+        if (_context.IsInBurst && BatchesRequests) _readAsFree = record?.Holder is null && !mayBeHeld ? snapshot : null;
+        return snapshot;
     }
 
     public TimeSpan CountLossFrom(long since) => _timer.Backdate(since);

@@ -27,8 +27,7 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
     /// <summary>Returns a <see cref="VersionedContent"/> or null for each row.</summary>
     public object?[] Read(RecordRow[] rows)
     {
-        using DbCommand command = Command(table.Read(rows.Length));
-        for (int index = 0; index < rows.Length; index++) command.AddParameter(RecordTable.Parameter("@id", index), rows[index].Id);
+        using DbCommand command = IdCommand(table.Read(rows.Length), rows);
         using DbDataReader reader = Execute(command.ExecuteReader);
         Dictionary<string, VersionedContent> found = [];
         while (reader.Read())
@@ -43,10 +42,22 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
     public object?[] Write(RecordRow[] rows)
     {
         // The order keeps the insertions of two processes from a deadlock.
-        RecordRow[] sent = [.. rows.DistinctBy(row => row.Id).OrderBy(row => row.Id, StringComparer.Ordinal)];
-        using DbCommand command = WriteCommand(sent);
-        int written = Execute(() => table.Write(command));
-        Dictionary<RecordRow, object?> results = sent.Zip(ResultsOf(sent, written)).ToDictionary();
+        RecordRow[] distinct = [.. rows.DistinctBy(row => row.Id).OrderBy(row => row.Id, StringComparer.Ordinal)];
+        Dictionary<RecordRow, object?> results = [];
+        try
+        {
+            RecordRow[] sent = Prepare(distinct, results);
+            int written = sent is [] ? 0 : Send(sent);
+            if (written >= sent.Length) Array.ForEach(sent, row => results[row] = row.Write!.Version);
+
+            RecordRow[] unknown = [.. distinct.Where(row => !results.ContainsKey(row))];
+            if (unknown is not []) FindResults(unknown, written < sent.Length ? written : 0, results);
+        }
+        catch (DbException exception) when (table.EndSession is not null && table.Provider.Classify(exception) == SqlErrorKind.ReadOnly)
+        {
+            throw LeaveReadOnly();
+        }
+
         return [.. rows.Select(row => results.GetValueOrDefault(row, Request.Skipped))];
     }
 
@@ -68,25 +79,66 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
 
     public List<string> Check() => table.Check(Command);
 
-    /// <summary>A server only counts the rows that it has written, so the versions have to show which these are.</summary>
-    private IEnumerable<object?> ResultsOf(RecordRow[] sent, int written)
+    /// <summary>Returns the rows that are worth a write, and stores the refusals. No row must wait for the lock of another.</summary>
+    private RecordRow[] Prepare(RecordRow[] rows, Dictionary<RecordRow, object?> results)
     {
-        if (written >= sent.Length) return sent.Select(row => row.Write!.Version);
-        if (!table.HasBatches) return [null];
-        (RecordWrite Write, string? Stored)[] rows =
-            [.. sent.Zip(Read(sent), (row, found) => (row.Write!, ((VersionedContent?)found)?.Version))];
-        bool areAllFound = rows.Count(row => row.Stored == row.Write.Version) >= written;
-        return rows.Select(row => row.Stored switch
+        if (rows[0].Write!.Expected is null || table.FindFree(rows.Length) is not { } query)
         {
-            { } version when version == row.Write.Version => version,
-            { } version when version == row.Write.Expected => Request.Skipped,
-            _ => areAllFound ? null : Overtaken,
-        });
+            using DbCommand check = Command("");
+            return table.IsReadOnly(check) ? throw LeaveReadOnly() : rows;
+        }
+
+        Dictionary<string, string> free = [];
+        bool isWritable = true;
+        using (DbCommand command = IdCommand(query, rows))
+        using (DbDataReader reader = command.ExecuteReader())
+        {
+            while (reader.Read())
+            {
+                free[reader.GetString(0)] = reader.GetString(1);
+                isWritable = Convert.ToBoolean(reader.GetValue(2), provider: null);
+            }
+        }
+
+        if (!isWritable) throw LeaveReadOnly();
+        foreach (RecordRow row in rows)
+        {
+            if (free.TryGetValue(row.Id, out string? version) && version != row.Write!.Expected) results[row] = null;
+        }
+
+        return [.. rows.Where(row => free.ContainsKey(row.Id) && !results.ContainsKey(row))];
     }
 
-    private DbCommand WriteCommand(RecordRow[] rows)
+    /// <summary>A server only counts the rows that it has written, so the versions have to show which these are.</summary>
+    /// <param name="rows">Those that were locked or missing, or are a part of a write that has not changed them all.</param>
+    /// <param name="written">How many of them have been written.</param>
+    /// <param name="results">Receives theirs.</param>
+    private void FindResults(RecordRow[] rows, int written, Dictionary<RecordRow, object?> results)
     {
-        DbCommand command = Command(rows[0].Write!.Expected is null ? table.Insert(rows.Length) : table.Update(rows.Length));
+        string?[] stored = table.HasBatches ? [.. Read(rows).Select(found => ((VersionedContent?)found)?.Version)] : [null];
+        bool areAllFound = rows.Where((row, index) => stored[index] == row.Write!.Version).Count() >= written;
+        foreach ((RecordRow row, string? version) in rows.Zip(stored))
+        {
+            if (version == row.Write!.Version) results[row] = version;
+            else if (version is not null && version == row.Write.Expected) results[row] = Request.Skipped;
+            else results[row] = areAllFound ? null : Overtaken;
+        }
+    }
+
+    /// <summary>
+    /// An administrator's account can write to a read-only replica, and would lead there while another candidate leads on the primary.
+    /// The session is ended, because after a failover, the host name may resolve to the new primary.
+    /// </summary>
+    private IOException LeaveReadOnly()
+    {
+        using DbCommand end = Command(table.EndSession!);
+        end.ExecuteNonQuery();
+        return new IOException("The server is read-only, probably because it is a replica. Connect to the primary.");
+    }
+
+    private int Send(RecordRow[] rows)
+    {
+        using DbCommand command = IdCommand(rows[0].Write!.Expected is null ? table.Insert(rows.Length) : table.Update(rows.Length), rows);
         for (int index = 0; index < rows.Length; index++)
         {
             RecordWrite write = rows[index].Write!;
@@ -94,9 +146,15 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
             command.AddParameter(RecordTable.Parameter("@content", index), table.Provider.ContentParameter(write.Content));
             if (write.Expected is null) command.AddParameter(RecordTable.Parameter("@name", index), table.Encode(write.Name));
             else command.AddParameter(RecordTable.Parameter("@expected", index), write.Expected);
-            command.AddParameter(RecordTable.Parameter("@id", index), rows[index].Id);
         }
 
+        return Execute(() => table.Write(command));
+    }
+
+    private DbCommand IdCommand(string text, RecordRow[] rows)
+    {
+        DbCommand command = Command(text);
+        for (int index = 0; index < rows.Length; index++) command.AddParameter(RecordTable.Parameter("@id", index), rows[index].Id);
         return command;
     }
 

@@ -23,10 +23,19 @@ internal abstract class RecordTable(SqlProvider provider, string name) : IElecti
     /// <summary>Creates the table unless it exists.</summary>
     public abstract string Create { get; }
 
+    /// <summary>Ends the session, so that the pool connects again; null if <see cref="IsReadOnly"/> is never true.</summary>
+    public virtual string? EndSession => null;
+
     /// <summary>Selects the names that are like <c>@pattern</c>, as text or as bytes of UTF-8.</summary>
     public virtual string List => $"SELECT name FROM {name} WHERE name LIKE @pattern";
 
-    internal Statement Reads => field ??= new(Read(1), StatementKind.Read) { IsBatched = HasBatches, AwaitsBurst = false, MaxBatch = 128 };
+    internal Statement Reads => field ??= new(Read(1), StatementKind.Read)
+    {
+        IsBatched = HasBatches,
+        AwaitsBurst = false,
+        MaxBatch = 128,
+        Linger = TimeSpan.FromMilliseconds(40),
+    };
 
     internal Statement Inserts => field ??= Writes(Insert(1));
 
@@ -43,9 +52,15 @@ internal abstract class RecordTable(SqlProvider provider, string name) : IElecti
     /// <summary>Inserts the row <c>@id</c> unless it exists.</summary>
     public abstract string Insert(int count);
 
-    /// <summary>Replaces the row <c>@id</c> if it has the version <c>@expected</c>. With batches, it may skip a locked row.</summary>
+    /// <summary>Replaces the row <c>@id</c> if it has the version <c>@expected</c>.</summary>
     public virtual string Update(int count) =>
         $"UPDATE {name} SET version = @version, content = @content WHERE id = @id AND version = @expected";
+
+    /// <summary>
+    /// Precedes an update with batches. For each of the rows that nobody has locked, it selects the id, the version, and whether the
+    /// server is writable. It keeps no lock.
+    /// </summary>
+    public virtual string? FindFree(int count) => null;
 
     public string Grant(string user) => $"GRANT SELECT, INSERT, UPDATE ON {name} TO {user}";
 
@@ -68,5 +83,5 @@ internal abstract class RecordTable(SqlProvider provider, string name) : IElecti
 
     /// <remarks>A repeated write would be refused for its own effect. A job's start keeps its slot while it lingers.</remarks>
     private Statement Writes(string text) =>
-        Statement.BatchedWrite(text) with { IsBatched = HasBatches, CanRepeat = false, Linger = TimeSpan.FromMilliseconds(10) };
+        Statement.BatchedWrite(text) with { IsBatched = HasBatches, CanRepeat = false, Linger = TimeSpan.FromMilliseconds(30) };
 }

@@ -76,7 +76,8 @@ internal sealed partial class FenceRow
         {
             if (lacksRows.ContainsValue(true))
             {
-                await using DbCommand add = JobsCommand(table.Partitions.AddJobs!, tokens.Where(job => lacksRows.GetValueOrDefault(job.Scope)));
+                IEnumerable<FencingToken> missing = tokens.Where(job => lacksRows.GetValueOrDefault(job.Scope));
+                await using DbCommand add = JobsCommand(table.Partitions.AddJobs!, missing);
                 await add.ExecuteNonQueryAsync(cancellationToken);
             }
 

@@ -19,7 +19,7 @@ internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How long a batch collects the raises of a burst.</summary>
-    private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(60);
 
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _batchTurns = new(MaxConnections);

@@ -57,7 +57,8 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
 
     protected override string Now => "UNIX_TIMESTAMP()";
 
-    protected override string AndSession => ", DATABASE()";
+    /// <remarks>In a union, MySQL would cut the name off after 34 characters.</remarks>
+    protected override string AndSession => ", CAST(DATABASE() AS char(64))";
 
     /// <remarks>In MariaDB's mode EMPTY_STRING_IS_NULL, empty content arrives as null.</remarks>
     protected override string InsertEntry =>

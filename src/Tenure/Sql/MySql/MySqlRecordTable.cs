@@ -11,7 +11,12 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
     /// <summary>Servers that are too old for it wait for a locked row.</summary>
     private const string SkipLocked = "FOR UPDATE /*!80001 SKIP LOCKED */ /*M!100600 SKIP LOCKED */";
 
+    /// <summary>MariaDB converts the values to OFF, and MySQL to 0.</summary>
+    private const string IsWritable = "REPLACE(CONCAT(@@global.read_only, @@global.innodb_read_only), 'OFF', '0') = '00'";
+
     public override bool HasBatches => true;
+
+    public override string EndSession => "ROLLBACK AND NO CHAIN RELEASE";
 
     /// <remarks>Drivers can be set to read a char(32) as a GUID.</remarks>
     public override string Create => $"""
@@ -31,40 +36,22 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
         VALUES {Each(count, "(@id#, CONVERT(UNHEX(@name#) USING utf8mb4), @version#, UNHEX(@content#))")}; {Commit}
         """;
 
-    /// <remarks>
-    /// The derived table only leaves out the locked rows, and its limit keeps the server from merging it. MariaDB's safe update mode
-    /// does not accept a key that comes from a join.
-    /// </remarks>
+    /// <remarks>The rows are locked in the order of their keys, so two batches cannot deadlock.</remarks>
     public override string Update(int count) => $"""
-        /*M! SET STATEMENT sql_safe_updates = 0 FOR */
-        UPDATE (SELECT id FROM {Name} FORCE INDEX (PRIMARY) WHERE id IN ({Each(count, "@id#")}) LIMIT {count} {SkipLocked}) AS free
-        STRAIGHT_JOIN {Name} AS record FORCE INDEX (PRIMARY) ON record.id = free.id
-        SET record.version = {OfRow(count, "@version#")}, record.content = UNHEX({OfRow(count, "@content#")})
-        WHERE record.version = {OfRow(count, "@expected#")}; {Commit}
+        UPDATE {Name} FORCE INDEX (PRIMARY) SET content = UNHEX({OfRow(count, "@content#")}), version = {OfRow(count, "@version#")}
+        WHERE id IN ({Each(count, "@id#")}) AND version = {OfRow(count, "@expected#")}; {Commit}
         """;
+
+    /// <remarks>An update that skipped locked rows by itself would need a join, for which MariaDB creates a file each time.</remarks>
+    public override string FindFree(int count) =>
+        $"SELECT id, version, {IsWritable} FROM {Name} FORCE INDEX (PRIMARY) WHERE id IN ({Each(count, "@id#")}) {SkipLocked}; {Commit}";
 
     public override string Encode(string text) => Convert.ToHexString(Encoding.UTF8.GetBytes(text));
 
-    /// <remarks>
-    /// An administrator's account can write to a read-only replica, and would lead there while another candidate leads
-    /// on the primary. The session is ended, so that the pool connects again: after a failover, the host name may
-    /// resolve to the new primary.
-    /// </remarks>
-    public override int Write(DbCommand command)
-    {
-        using DbCommand check = command.Connection!.CreateCommand();
-        check.CommandTimeout = command.CommandTimeout;
-        if (!IsReadOnly(check)) return base.Write(command);
-        check.CommandText = "ROLLBACK AND NO CHAIN RELEASE";
-        check.ExecuteNonQuery();
-        throw new IOException("The server is read-only, probably because it is a replica. Connect to the primary.");
-    }
-
     public override bool IsReadOnly(DbCommand check)
     {
-        // MariaDB converts the values to OFF, and MySQL to 0.
-        check.CommandText = "SELECT REPLACE(CONCAT(@@global.read_only, @@global.innodb_read_only), 'OFF', '0')";
-        return check.ExecuteScalar() is not "00";
+        check.CommandText = $"SELECT {IsWritable}";
+        return !Convert.ToBoolean(check.ExecuteScalar(), provider: null);
     }
 
     public override List<string> Check(Func<string, DbCommand> command)
@@ -84,26 +71,22 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
                 + $"Run ALTER TABLE {Name} ENGINE = InnoDB.");
         }
 
-        bool hasLog = settings.GetValueOrDefault("log_bin") == "ON";
-        string[] mustBeOne = hasLog ? ["innodb_flush_log_at_trx_commit", "sync_binlog"] : ["innodb_flush_log_at_trx_commit"];
-        List<string> warnings =
+        string[] mustBeOne = settings.GetValueOrDefault("log_bin") == "ON"
+            ? ["innodb_flush_log_at_trx_commit", "sync_binlog"]
+            : ["innodb_flush_log_at_trx_commit"];
+        return
         [
             .. mustBeOne.Where(setting => settings.GetValueOrDefault(setting, "1") != "1").Select(setting =>
                 $"{setting} is {settings[setting]}, so a crash of the server's machine can lose commits, and two "
                 + "candidates can then lead for up to a lease. Set it to 1."),
         ];
-
-        // A replica that repeats an update would not skip the same rows.
-        if (hasLog && settings.GetValueOrDefault("binlog_format") == "STATEMENT")
-            warnings.Add("binlog_format is STATEMENT, so the server's replicas can miss writes of elections and jobs. Set it to ROW.");
-        return warnings;
     }
 
     /// <summary>Repeats the text for each row. A <c>#</c> in it ends the name of a parameter.</summary>
     private static string Each(int count, string text, string separator = ", ") =>
         string.Join(separator, Enumerable.Range(0, count).Select(row => text.Replace("#", Parameter("", row), StringComparison.Ordinal)));
 
-    private static string OfRow(int count, string value) => $"CASE record.id {Each(count, $"WHEN @id# THEN {value}", " ")} END";
+    private static string OfRow(int count, string value) => $"CASE id {Each(count, $"WHEN @id# THEN {value}", " ")} END";
 
     /// <summary>Returns the variables that this server has, and the table's engine if the table exists.</summary>
     private Dictionary<string, string> Settings(Func<string, DbCommand> command)
@@ -111,7 +94,7 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
         string[] parts = Name.Split('.');
         using DbCommand query = command($"""
             SHOW GLOBAL VARIABLES
-            WHERE Variable_name IN ('wsrep_on', 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog', 'binlog_format');
+            WHERE Variable_name IN ('wsrep_on', 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog');
             SELECT 'engine', engine FROM information_schema.tables WHERE engine IS NOT NULL
                 AND table_schema = {(parts.Length > 1 ? $"'{parts[0]}'" : "DATABASE()")} AND table_name = '{parts[^1]}';
             {Commit}
