@@ -138,7 +138,8 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         foreach (Type type in GuardedContexts(scope, fence))
         {
             DbContext context = (DbContext)scope.GetRequiredService(type);
-            await context.Database.OpenConnectionAsync(cancellationToken);
+            using OpenCancellation opening = new(cancellationToken);
+            await context.Database.OpenConnectionAsync(opening.Token);
             try
             {
                 await DatabaseGuards.CheckAsync(context, context.Database.GetDbConnection(), fence, cancellationToken);

@@ -239,7 +239,8 @@ public static class FenceDatabaseFacadeExtensions
         CallerContext.Leave();
         // Database.OpenConnectionAsync would retry for a minute under EnableRetryOnFailure, and delay the host's start.
         IRelationalConnection connection = database.GetService<IRelationalConnection>();
-        await connection.OpenAsync(cancellationToken);
+        using OpenCancellation opening = new(cancellationToken);
+        await connection.OpenAsync(opening.Token);
         try
         {
             return await action(connection.DbConnection);

@@ -86,7 +86,8 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     {
         try
         {
-            await context.GetService<IRelationalConnection>().OpenAsync(cancellationToken, errorsExpected: true);
+            using OpenCancellation opening = new(cancellationToken);
+            await context.GetService<IRelationalConnection>().OpenAsync(opening.Token, errorsExpected: true);
             return true;
         }
         catch (DbException error) when (!error.IsTransient)

@@ -124,7 +124,8 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
         DbConnection connection = context.Database.GetDbConnection();
         // A connection that is open already is shared, as in a test, and another thread may be using it.
         if (connection.State != ConnectionState.Closed) return;
-        await context.Database.OpenConnectionAsync(cancellationToken);
+        using OpenCancellation opening = new(cancellationToken);
+        await context.Database.OpenConnectionAsync(opening.Token);
         try
         {
             await VisitAsync(context, connection, mayHaveChangedSchema: false, cancellationToken);

@@ -51,7 +51,8 @@ internal sealed class WatchedDatabase(
         TriedIn = round;
         await using DbConnection? connection = _template is null ? null : guards.Provider.Copy(_template);
         if (connection is null) return;
-        await connection.OpenAsync(cancellationToken);
+        using OpenCancellation opening = new(cancellationToken);
+        await connection.OpenAsync(opening.Token);
         // The idle sessions of many tenants' pools would add up to the server's limit.
         guards.Provider.ExcludeFromPool(connection);
         if (connection.Database != _database) await connection.ChangeDatabaseAsync(_database, cancellationToken);

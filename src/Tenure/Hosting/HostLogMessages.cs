@@ -35,7 +35,7 @@ internal static partial class HostLogMessages
     public static partial void FenceAwaited(this ILogger logger, string election, TimeSpan limit, string services);
 
     [LoggerMessage(569, LogLevel.Warning,
-        "The host's start waits, because {Context} cannot be created without its database: {Reason} "
+        "The host's start waits, because {Context} cannot be created without its database ({Reason}). "
         + "To start without it, replace ServerVersion.AutoDetect with a fixed version")]
     public static partial void ContextAwaited(this ILogger logger, string context, string reason);
 

@@ -209,8 +209,12 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
     private void LogHolder(LeaderInfo holder)
     {
         if (holder == _holder && _runtime.Time.GetElapsedTime(_remindedAt) < ReminderInterval) return;
+
+        // This replica also sees its own lease. Only one that lasts is that of an earlier process with the same id.
+        bool mayBeOwn = holder != _holder && holder.CandidateId == hosted.Election.Options.CandidateId;
         _holder = holder;
         _remindedAt = _runtime.Time.GetTimestamp();
+        if (mayBeOwn) return;
         hosted.Election.Context.Log.StepAwaited(step.Owner, step.Name, OneLine.Of(holder.CandidateId), step.WaitTimeout);
     }
 

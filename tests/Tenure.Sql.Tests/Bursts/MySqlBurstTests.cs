@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using System.Diagnostics;
 using Dapper;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -48,9 +49,7 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
     [InlineData(true)]
     public async Task Updates_share_statements_and_do_not_wait_for_the_locked_rows_of_others(bool isOraclesDriver)
     {
-        string oracles = _connectionString
-            .Replace("SSL Mode=None", "SSL Mode=Disabled").Replace("Allow Public Key Retrieval", "AllowPublicKeyRetrieval");
-        Func<DbConnection> create = isOraclesDriver ? () => new MySql.Data.MySqlClient.MySqlConnection(oracles) : _source.CreateConnection;
+        Func<DbConnection> create = isOraclesDriver ? CreateOracles : _source.CreateConnection;
         IVersionedObject[] records = [.. Open(Jobs(40), create).Select(job => job.OpenRecord("notes"))];
         string?[] versions = await Task.WhenAll(records.Select(record => WriteAsync(record, 0, expected: null)));
         await RecordStatementsAsync("tenure_record");
@@ -103,6 +102,25 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
         (await Should.ThrowAsync<LeaderElectionException>(writes[3])).Message.ShouldContain("refused");
         writes.RemoveAt(3);
         (await Task.WhenAll(writes)).ShouldAllBe(version => version != null);
+    }
+
+    /// <summary>The trigger stands in for an administrator who kills the query. That can also hit one that follows the write.</summary>
+    [SkippableFact]
+    public async Task A_batch_that_was_interrupted_is_not_repeated()
+    {
+        RecordTable table = SqlProviders.Of(SqlDialect.MySql).Records("tenure_record");
+        SqlElectionOptions options = new() { AttemptTimeout = Eventually.Deadline };
+        SqlRecord[] records = [.. Jobs(10).Select(name => new SqlRecord(name, table, ReservedConnection.Of(_source), options))];
+        string?[] versions = await Task.WhenAll(records.Select(record => WriteAsync(record, 0, expected: null)));
+        await AskAsync("CREATE TABLE attempts (id varchar(64)) ENGINE = MyISAM");
+        await AskAsync("""
+            CREATE TRIGGER interrupt BEFORE UPDATE ON tenure_record FOR EACH ROW
+            BEGIN INSERT INTO attempts VALUES (OLD.id); SIGNAL SQLSTATE '70100' SET MYSQL_ERRNO = 1317; END
+            """);
+
+        await Should.ThrowAsync<DbException>(Task.WhenAll(records.Select((record, index) => WriteAsync(record, index, versions[index]))));
+
+        (await AskAsync("SELECT count(*) - count(DISTINCT id) FROM attempts")).ShouldBe(0);
     }
 
     /// <summary>The trigger stands in for other writers who are quick enough to get between the statements of a batch.</summary>
@@ -206,6 +224,7 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
         await WriteAsync(jobs[0].OpenRecord("notes"), 0, expected: null);
         await using MySqlConnection stall = await _source.OpenConnectionAsync();
         await stall.ExecuteAsync("LOCK TABLES tenure_record WRITE, tenure_fence WRITE");
+        long began = Stopwatch.GetTimestamp();
 
         // The requests arrive apart, so that they cannot all share the first batch.
         List<Task> reads = [], raises = [];
@@ -220,7 +239,8 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
         await Should.ThrowAsync<LeaderElectionException>(Task.WhenAll(reads));
         const string Raising = "FROM information_schema.processlist WHERE state LIKE 'Waiting%' AND info LIKE '%tenure_fence%'";
         await Eventually.IsTrueAsync("raises wait", async _ => await AskAsync($"SELECT count(*) {Raising}") >= 2);
-        (await AskAsync($"SELECT count(*) {Raising}")).ShouldBe(2);
+        (await AskAsync($"SELECT count(*) {Raising}"))
+            .ShouldBeLessThanOrEqualTo(2 + (2 * (int)(Stopwatch.GetElapsedTime(began) / JobRaiser.MaxTurn)));
         most.ShouldBeInRange(2, 4);
         await stall.ExecuteAsync("UNLOCK TABLES");
         await Task.WhenAll(raises).WaitAsync(Eventually.Deadline);
@@ -239,6 +259,41 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
             };
             return connection;
         }
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task Dead_connections_of_the_pool_delay_only_the_jobs_that_drew_them()
+    {
+        using DeadConnections source = new(_source, count: 3);
+        IFence fence = _fence.Over(source);
+
+        Task[] raises = [.. Jobs(12).Select(job => fence.RaiseAsync(Token(job, 1)))];
+
+        await Eventually.IsTrueAsync("the others are raised", () => raises.Count(raise => raise.IsCompletedSuccessfully) == 9);
+        source.Revival.SetResult();
+        await Task.WhenAll(raises).WaitAsync(Eventually.Deadline);
+    }
+
+    [SkippableFact]
+    public async Task A_session_that_Oracles_driver_has_left_does_not_keep_waiting_for_a_dump()
+    {
+        IVersionedObject record = Open(Jobs(1), CreateOracles, attemptTimeout: TimeSpan.FromSeconds(2))[0].OpenRecord("notes");
+        await AskAsync(SqlProviders.Of(SqlDialect.MySql).Records("tenure_record").Create);
+        await using MySqlConnection dump = await _source.OpenConnectionAsync();
+        await dump.ExecuteAsync("LOCK TABLES tenure_record READ");
+        const string Waiting = "SELECT count(*) FROM information_schema.processlist WHERE db = DATABASE() AND state LIKE 'Waiting for t%'";
+
+        await Eventually.IsTrueAsync("a write waits, and times out", async _ =>
+        {
+            Task write = Should.ThrowAsync<LeaderElectionException>(WriteAsync(record, 0, expected: null));
+            bool hasWaited = false;
+            while (!write.IsCompleted && !hasWaited) hasWaited = await AskAsync(Waiting) > 0;
+            await write;
+            return hasWaited;
+        });
+
+        await Eventually.IsTrueAsync("its session has ended", async _ => await AskAsync(Waiting) == 0);
     }
 
     /// <summary>The clock is paused, so the hosts look ahead on any machine.</summary>
@@ -290,6 +345,9 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
     private static Task<string?> WriteAsync(IVersionedObject record, int content, string? expected) =>
         record.TryWriteAsync(new[] { (byte)content }, expected, default);
 
+    private DbConnection CreateOracles() => new MySql.Data.MySqlClient.MySqlConnection(
+        _connectionString.Replace("SSL Mode=None", "SSL Mode=Disabled").Replace("Allow Public Key Retrieval", "AllowPublicKeyRetrieval"));
+
     private Task RaiseAsync(string job, long number) => Hosted.RaiseAsync(Token(job, number));
 
     private async Task<long> AskAsync(string statement)
@@ -321,6 +379,24 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
         LeaderElection[] jobs = [.. names.Select(name => set.OpenJob(name, isInBurst: true))];
         _candidates.AddRange([.. jobs, set]);
         return jobs;
+    }
+
+    /// <summary>A stand-in for Oracle's pool behind a firewall that has dropped some of its connections. It ignores the token.</summary>
+    private sealed class DeadConnections(DbDataSource live, int count) : DbDataSource
+    {
+        private int _opened;
+
+        public TaskCompletionSource Revival { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override string ConnectionString => live.ConnectionString;
+
+        protected override DbConnection CreateDbConnection() => live.CreateConnection();
+
+        protected override async ValueTask<DbConnection> OpenDbConnectionAsync(CancellationToken cancellationToken = default)
+        {
+            if (Interlocked.Increment(ref _opened) <= count) await Revival.Task;
+            return await live.OpenConnectionAsync(cancellationToken);
+        }
     }
 }
 

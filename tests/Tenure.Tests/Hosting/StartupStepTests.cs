@@ -36,6 +36,21 @@ public sealed class StartupStepTests : IDisposable
     }
 
     [Fact]
+    public async Task A_replica_does_not_say_that_it_waits_for_itself()
+    {
+        TaskCompletionSource finish = new();
+        Task former = Replica("a", _ => finish.Task).StartAsync();
+        await Eventually.IsTrueAsync("a runs the step", () => !_events.IsEmpty);
+
+        Task late = Replica("a", _ => Task.CompletedTask, waitTimeout: TimeSpan.FromSeconds(1)).StartAsync();
+
+        await Should.ThrowAsync<StartupStepException>(late);
+        finish.SetResult();
+        await former;
+        _log.Lines.ShouldNotContain(line => line.Text.Contains("waiting up to", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Hosts_with_elections_of_their_own_take_turns_too()
     {
         TaskCompletionSource finish = new();

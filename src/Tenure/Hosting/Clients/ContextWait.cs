@@ -21,7 +21,7 @@ internal static class ContextWait
     {
         if (host.GetService<IHostApplicationLifetime>() is not { ApplicationStarted.IsCancellationRequested: false } lifetime) return;
         if (DocumentTool.IsRunning || FindOutage(host, context) is not { } outage) return;
-        host.GetRequiredService<ILogger<LeaderElection>>().ContextAwaited(context.Name, OneLine.Of(outage.Message));
+        host.GetRequiredService<ILogger<LeaderElection>>().ContextAwaited(context.Name, OneLine.Of(outage.Message).TrimEnd('.'));
         TimeSpan limit = host.GetRequiredService<IOptions<HostOptions>>().Value.StartupTimeout;
         long began = Stopwatch.GetTimestamp();
         do

@@ -24,10 +24,12 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
     /// <summary>The result of a write that may have succeeded, but whose row has yet another version by now.</summary>
     public static readonly object Overtaken = new();
 
+    private int TimeoutSeconds => (int)Math.Ceiling(timeout.TotalSeconds);
+
     /// <summary>Returns a <see cref="VersionedContent"/> or null for each row.</summary>
     public object?[] Read(RecordRow[] rows)
     {
-        using DbCommand command = IdCommand(table.Read(rows.Length), rows);
+        using DbCommand command = RowsCommand(table.Read(rows.Length), rows);
         using DbDataReader reader = Execute(command.ExecuteReader);
         Dictionary<string, VersionedContent> found = [];
         while (reader.Read())
@@ -63,7 +65,7 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
 
     public List<string> List(string ending)
     {
-        using DbCommand command = Command(table.List);
+        using DbCommand command = RowsCommand(table.List, rows: []);
         command.AddParameter("@pattern", $"%{ending}");
         using DbDataReader rows = Execute(command.ExecuteReader);
         List<string> names = [];
@@ -90,7 +92,7 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
 
         Dictionary<string, string> free = [];
         bool isWritable = true;
-        using (DbCommand command = IdCommand(query, rows))
+        using (DbCommand command = RowsCommand(query, rows))
         using (DbDataReader reader = command.ExecuteReader())
         {
             while (reader.Read())
@@ -138,7 +140,8 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
 
     private int Send(RecordRow[] rows)
     {
-        using DbCommand command = IdCommand(rows[0].Write!.Expected is null ? table.Insert(rows.Length) : table.Update(rows.Length), rows);
+        string text = rows[0].Write!.Expected is null ? table.Insert(rows.Length) : table.Update(rows.Length);
+        using DbCommand command = RowsCommand(text, rows);
         for (int index = 0; index < rows.Length; index++)
         {
             RecordWrite write = rows[index].Write!;
@@ -151,9 +154,10 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
         return Execute(() => table.Write(command));
     }
 
-    private DbCommand IdCommand(string text, RecordRow[] rows)
+    private DbCommand RowsCommand(string text, RecordRow[] rows)
     {
-        DbCommand command = Command(text);
+        // The server's limit comes second, so it only concerns a session that the driver has left.
+        DbCommand command = Command(table.LimitLockWait(text, TimeoutSeconds + 1));
         for (int index = 0; index < rows.Length; index++) command.AddParameter(RecordTable.Parameter("@id", index), rows[index].Id);
         return command;
     }
@@ -177,7 +181,7 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
     {
         DbCommand command = open.CreateCommand();
         command.CommandText = text;
-        command.CommandTimeout = (int)Math.Ceiling(timeout.TotalSeconds);
+        command.CommandTimeout = TimeoutSeconds;
         return command;
     }
 }

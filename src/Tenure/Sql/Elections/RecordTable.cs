@@ -62,6 +62,9 @@ internal abstract class RecordTable(SqlProvider provider, string name) : IElecti
     /// </summary>
     public virtual string? FindFree(int count) => null;
 
+    /// <summary>Makes the server end a wait for the table's lock, if it would not notice that the client has given up.</summary>
+    internal virtual string LimitLockWait(string statement, int seconds) => statement;
+
     public string Grant(string user) => $"GRANT SELECT, INSERT, UPDATE ON {name} TO {user}";
 
     /// <summary>Returns the value of the parameter <c>@name</c>.</summary>

@@ -73,10 +73,12 @@ internal sealed class ReservedConnection : IConnector
 
     TimeSpan? IConnector.LifetimeOf(DbConnection first) => _table!.ReplacementInterval(first);
 
-    /// <remarks>The states are those of bad data, a constraint and a trigger's signal.</remarks>
+    /// <remarks>
+    /// The states are those of bad data, a constraint and a trigger's signal. A query that was killed may have followed the write, so
+    /// its batch is not repeated.
+    /// </remarks>
     Remedy IConnector.RemedyFor(Exception failure, Statement statement) => failure is DbException error
-        && (error.SqlState is ['2', '2' or '3', ..] or ['4', '5', ..]
-            || _table!.Provider.Classify(error) is SqlErrorKind.Locked or SqlErrorKind.Conflict)
+        && (error.SqlState is ['2', '2' or '3', ..] or ['4', '5', ..] || _table!.Provider.Classify(error) == SqlErrorKind.Conflict)
         ? Remedy.Split
         : Remedy.None;
 

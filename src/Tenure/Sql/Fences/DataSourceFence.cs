@@ -40,7 +40,8 @@ internal class DataSourceFence(SqlFence sqlFence, DbDataSource source) : IDataba
         Spare.CountOpening(1);
         try
         {
-            return await source.OpenConnectionAsync(cancellationToken);
+            using OpenCancellation opening = new(cancellationToken);
+            return await source.OpenConnectionAsync(opening.Token);
         }
         finally
         {

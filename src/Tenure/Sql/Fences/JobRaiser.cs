@@ -18,6 +18,12 @@ internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
     /// <summary>After this time, the next batch begins beside the last one, whose connection may hang.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>
+    /// After this time, a call no longer counts for the limit, and its batch goes on without it. A firewall may have dropped its
+    /// connection, on which a driver can wait for many minutes.
+    /// </summary>
+    internal static readonly TimeSpan MaxTurn = TimeSpan.FromSeconds(5);
+
     /// <summary>How long a batch collects the raises of a burst.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(60);
 
@@ -36,15 +42,28 @@ internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
     public async Task<bool> RaiseAsync(FencingToken token, Func<Task<bool>> alone, CancellationToken cancellationToken)
     {
         if (await TryRaiseAsync(token, cancellationToken)) return true;
-        if (token.Origin is not { IsInBurst: true }) return await alone();
-        await _aheadTurns.WaitAsync(cancellationToken);
+        return await (token.Origin is { IsInBurst: true } ? InTurnAsync(_aheadTurns, alone, onHang: null, cancellationToken) : alone());
+    }
+
+    private static async Task<T> InTurnAsync<T>(
+        SemaphoreSlim turns, Func<Task<T>> call, Action? onHang, CancellationToken cancellationToken)
+    {
+        await turns.WaitAsync(cancellationToken);
+
+        // A timer ends the turn, because a driver may block instead of returning a task.
+        using CancellationTokenSource hangs = new(MaxTurn);
+        CancellationTokenRegistration late = hangs.Token.Register(() =>
+        {
+            turns.Release();
+            onHang?.Invoke();
+        });
         try
         {
-            return await alone();
+            return await call();
         }
         finally
         {
-            _aheadTurns.Release();
+            if (late.Unregister()) turns.Release();
         }
     }
 
@@ -52,44 +71,50 @@ internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
     {
         // The rollback of a caller's transaction would undo the raises of other jobs.
         if (!fence.CanRaiseTogether(token) || Transaction.Current is not null) return false;
-        Batch batch;
-        Task? previous = null;
-        lock (_gate)
+        while (true)
         {
-            if (_collecting is null)
-                previous = token.Origin!.IsInBurst ? Task.WhenAll(_last, Task.Delay(Linger, cancellationToken)) : _last;
-            batch = _collecting ??= new Batch();
-            _last = batch.Raised.Task;
-            if (!batch.Tokens.TryAdd(token.Scope, token)) return false;
-        }
+            Batch batch;
+            Task? previous = null;
+            lock (_gate)
+            {
+                if (_collecting is null)
+                    previous = token.Origin!.IsInBurst ? Task.WhenAll(_last, Task.Delay(Linger, cancellationToken)) : _last;
+                batch = _collecting ??= new Batch();
+                _last = batch.Raised.Task;
+                if (!batch.Tokens.TryAdd(token.Scope, token)) return false;
+            }
 
-        if (previous is not null) await RunAsync(batch, previous, cancellationToken);
-        return (await batch.Raised.Task.WaitAsync(cancellationToken)).Contains(token.Scope);
+            HashSet<string>? raised = previous is null
+                ? await batch.Raised.Task.WaitAsync(cancellationToken)
+                : await RunAsync(batch, previous, cancellationToken);
+            if (raised is not null) return raised.Contains(token.Scope);
+        }
     }
 
     /// <summary>If the batch's first caller fails or is cancelled, each of the others tries by itself.</summary>
-    private async Task RunAsync(Batch batch, Task previous, CancellationToken cancellationToken)
+    private async Task<HashSet<string>> RunAsync(Batch batch, Task previous, CancellationToken cancellationToken)
     {
-        HashSet<string>? raised = null;
-        bool hasTurn = false;
+        HashSet<string> raised = [];
         try
         {
             await previous.WaitAsync(MaxWait, cancellationToken).SuppressThrowing();
-            await _batchTurns.WaitAsync(cancellationToken);
-            hasTurn = true;
-            Close(batch);
-            raised = await database.UseAsync(
-                (_, connection) => fence.RaiseTogetherAsync(connection, batch.Tokens.Values, cancellationToken), cancellationToken);
-
-            // Without a default database, the works raise their own fences.
-            raised ??= [.. batch.Tokens.Keys];
+            return raised = await InTurnAsync(_batchTurns, SendAsync, onHang: () => batch.Raised.TrySetResult(null), cancellationToken);
         }
         finally
         {
             Close(batch);
-            if (hasTurn) _batchTurns.Release();
-            Works = raised is { Count: > 0 };
-            batch.Raised.SetResult(raised ?? []);
+            Works = raised.Count > 0;
+            batch.Raised.TrySetResult(raised);
+        }
+
+        async Task<HashSet<string>> SendAsync()
+        {
+            Close(batch);
+            HashSet<string>? done = await database.UseAsync(
+                (_, connection) => fence.RaiseTogetherAsync(connection, batch.Tokens.Values, cancellationToken), cancellationToken);
+
+            // Without a default database, the works raise their own fences.
+            return done ?? [.. batch.Tokens.Keys];
         }
     }
 
@@ -105,7 +130,7 @@ internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
     {
         public Dictionary<string, FencingToken> Tokens { get; } = [];
 
-        /// <summary>The jobs whose raises are complete.</summary>
-        public TaskCompletionSource<HashSet<string>> Raised { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        /// <summary>The jobs whose raises are complete; null if the batch hangs.</summary>
+        public TaskCompletionSource<HashSet<string>?> Raised { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -85,7 +85,8 @@ internal sealed class SpareConnection(SqlFence fence, IDatabaseFence database)
             if (_identity is null || (_spare ??= await CreateAsync()) is not { } spare) return;
             try
             {
-                await spare.OpenAsync(over);
+                using OpenCancellation opening = new(over);
+                await spare.OpenAsync(opening.Token);
 
                 // In another schema, an election of the same name may have a healthy leader.
                 if (await ReadIdentityAsync(spare, over) == _identity) await action(spare, over);

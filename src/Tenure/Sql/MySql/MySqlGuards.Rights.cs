@@ -11,7 +11,7 @@ internal sealed partial class MySqlGuards
 
     /// <remarks>
     /// Roles, patterns and hosting services all change who may do what, so the server is asked. It checks the rights of a statement
-    /// first, and only then finds that the table or the column is missing. So none of these statements has an effect.
+    /// first, and only then finds that the table or the column is missing. So none of these statements changes a table.
     /// </remarks>
     public override async Task RequireRightsAsync(
         DbConnection connection, DbTransaction? transaction, GuardPlan plan, CancellationToken cancellationToken)
@@ -83,7 +83,8 @@ internal sealed partial class MySqlGuards
 
     private static string? FindRemedy(DbException exception, string right) => MySqlProvider.ErrorNumber(exception) switch
     {
-        NotTrustedWithBinaryLog => "The server has a binary log, so set log_bin_trust_function_creators = ON or grant the user SUPER",
+        NotTrustedWithBinaryLog =>
+            "It needs TRIGGER. The server has a binary log, so also set log_bin_trust_function_creators = ON or grant it SUPER",
         NoRightToTriggers => $"Grant it {right}",
         _ => MySqlProvider.Instance.Classify(exception) == SqlErrorKind.Denied ? $"Grant it {right}" : null,
     };

@@ -46,6 +46,13 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
     public override string FindFree(int count) =>
         $"SELECT id, version, {IsWritable} FROM {Name} FORCE INDEX (PRIMARY) WHERE id IN ({Each(count, "@id#")}) {SkipLocked}; {Commit}";
 
+    /// <remarks>
+    /// After a timeout, Oracle's driver only closes its socket. During a dump, such sessions would soon fill the server. MariaDB and
+    /// MySQL each ignore the other's comment.
+    /// </remarks>
+    internal override string LimitLockWait(string statement, int seconds) => $"/*M! SET STATEMENT lock_wait_timeout = {seconds} FOR */ "
+        + statement.Insert(statement.IndexOf(' ', StringComparison.Ordinal), $" /*+ SET_VAR(lock_wait_timeout = {seconds}) */");
+
     public override string Encode(string text) => Convert.ToHexString(Encoding.UTF8.GetBytes(text));
 
     public override bool IsReadOnly(DbCommand check)

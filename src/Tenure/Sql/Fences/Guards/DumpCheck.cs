@@ -62,7 +62,8 @@ internal sealed class DumpCheck(string election)
             if (connection is null) continue;
             try
             {
-                await connection.OpenAsync(cancellationToken);
+                using OpenCancellation opening = new(cancellationToken);
+                await connection.OpenAsync(opening.Token);
                 if (connection.Database != place.Database) await connection.ChangeDatabaseAsync(place.Database, cancellationToken);
                 if (await RunAsync(connection, logger, cancellationToken)) return;
             }
