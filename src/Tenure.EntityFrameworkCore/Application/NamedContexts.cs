@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Net.Sockets;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -75,11 +76,15 @@ internal sealed class NamedContexts(HostedApplication application) : Application
             if (!await CanOpenAsync(context, cancellationToken))
                 await CreateAsync(context.GetService<IRelationalDatabaseCreator>(), cancellationToken);
         }
-        catch (Exception error) when ((error as DbException ?? error.InnerException) is DbException { IsTransient: true } away)
+        catch (Exception error) when ((error as DbException ?? error.InnerException) is DbException away && IsOutage(away))
         {
             throw new LeaderElectionException(OneLine.Of(away.Message), isTransient: true, error);
         }
     }
+
+    /// <remarks>Oracle's driver calls no error transient.</remarks>
+    private static bool IsOutage(DbException error) =>
+        error.IsTransient || error.GetBaseException() is SocketException or IOException or TimeoutException;
 
     /// <summary>With <c>ConnectionReset=true</c>, Oracle's provider fails when it is asked again whether a database exists.</summary>
     private static async Task<bool> CanOpenAsync(DbContext context, CancellationToken cancellationToken)
@@ -90,7 +95,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
             await context.GetService<IRelationalConnection>().OpenAsync(opening.Token, errorsExpected: true);
             return true;
         }
-        catch (DbException error) when (!error.IsTransient)
+        catch (DbException error) when (!IsOutage(error))
         {
             return false;
         }
@@ -103,7 +108,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         {
             await database.CreateAsync(cancellationToken);
         }
-        catch (DbException error) when (!error.IsTransient)
+        catch (DbException error) when (!IsOutage(error))
         {
             // Another replica may have been faster.
             if (await database.ExistsAsync(cancellationToken)) return;

@@ -36,7 +36,7 @@ internal static partial class HostLogMessages
 
     [LoggerMessage(569, LogLevel.Warning,
         "The host's start waits, because {Context} cannot be created without its database ({Reason}). "
-        + "To start without it, replace ServerVersion.AutoDetect with a fixed version")]
+        + "With a fixed version instead of ServerVersion.AutoDetect, only startup steps wait for it")]
     public static partial void ContextAwaited(this ILogger logger, string context, string reason);
 
     [LoggerMessage(555, LogLevel.Warning,

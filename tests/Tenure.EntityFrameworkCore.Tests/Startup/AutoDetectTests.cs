@@ -67,6 +67,20 @@ public sealed class AutoDetectTests
         await Should.ThrowAsync<DbException>(fence.RaiseAsync(FencingToken.Create("shop", 1, "a")));
     }
 
+    /// <summary>Oracle's provider needs no version, but says that the database of a server that is down does not exist.</summary>
+    [Fact]
+    public async Task A_migration_with_Oracles_provider_waits_for_its_server()
+    {
+        using PortLease closed = PortLease.Take();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services
+            .AddDbContext<Shop>(options => TestContext.AllowMany(options).UseMySQL($"Server=127.0.0.1;Port={closed.Number};Database=shop"))
+            .AddTenure<Shop>("shop").MigrateAtStartup(step => step.WaitTimeout = TimeSpan.FromSeconds(3));
+        using IHost host = builder.Build();
+
+        (await Should.ThrowAsync<StartupStepException>(() => host.StartAsync())).Message.ShouldContain("has waited");
+    }
+
     private IHost Build(string database, Action<IServiceCollection> add)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
