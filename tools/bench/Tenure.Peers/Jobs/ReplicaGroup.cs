@@ -67,7 +67,7 @@ internal sealed class ReplicaGroup(JobServer server, Scheduler scheduler, Cancel
     }
 
     public Task PlanFaultAsync(DateTimeOffset tick, Signal signal, FaultPoint point) =>
-        QueryAsync("INSERT INTO faults VALUES ($1, $2, $3)", tick, (int)signal, (int)point);
+        QueryAsync("INSERT INTO faults (tick, kind, point) VALUES ($1, $2, $3)", tick, (int)signal, (int)point);
 
     /// <summary>Returns the rows of a query, with NaN for NULL. It fails if a replica has exited by itself.</summary>
     public async Task<List<double[]>> QueryAsync(string query, params object[] values)
