@@ -1,3 +1,5 @@
+using System.Data;
+using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Internal;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -110,6 +112,23 @@ public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<S
         (await database.ReadAsync()).ShouldBe(["seed"]);
     }
 
+    [Fact]
+    public async Task The_end_of_a_context_does_not_touch_a_connection_that_the_work_has_disposed_of()
+    {
+        await using Leader leader = await Leader.StartAsync(database, election => election
+            .FenceDbContext<Shop>(new() { Dialect = SqlDialect.Sqlite })
+            .Services.AddDbContext<Shop>(options => database.Configure(options)));
+
+        await leader.InWorkAsync(async shop =>
+        {
+            using FragileConnection own = new(shop.Database.GetConnectionString());
+            shop.Database.SetDbConnection(own);
+            await shop.AddOrderAsync("work");
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "work"]);
+    }
+
 #pragma warning disable EF1001 // The original service is a stand-in for an EF Core that no longer calls ours.
     [Fact]
     public async Task The_host_does_not_start_if_a_hook_into_EF_Core_is_not_called() =>
@@ -143,5 +162,19 @@ public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<S
     private sealed class Publishing(DbContextOptions<Publishing> options, IServiceScopeFactory scopes) : TestContext(options)
     {
         public IServiceScopeFactory Scopes => scopes;
+    }
+
+    /// <summary>A stand-in for a profiler's wrapper, which has no state after its disposal.</summary>
+    private sealed class FragileConnection(string? connectionString) : SqliteConnection(connectionString)
+    {
+        private bool _isDisposed;
+
+        public override ConnectionState State => _isDisposed ? throw new ObjectDisposedException(nameof(FragileConnection)) : base.State;
+
+        protected override void Dispose(bool disposing)
+        {
+            base.Dispose(disposing);
+            _isDisposed = true;
+        }
     }
 }

@@ -8,7 +8,7 @@ namespace Tenure.EntityFrameworkCore;
 /// When a context ends, removes its marks from its connection, or takes an atomic run's connection away from it. EF Core
 /// closes a connection that is still open without calling an interceptor first.
 /// </summary>
-/// <param name="transactions">The context's connection. As a dependency, it is disposed of after this object.</param>
+/// <param name="transactions">The context's connection. It is disposed of after this object, unless a pool has reset the context.</param>
 internal sealed class ContextCleanup(IDbContextTransactionManager transactions)
     : IResettableService, IDisposable, IAsyncDisposable
 {
@@ -39,8 +39,7 @@ internal sealed class ContextCleanup(IDbContextTransactionManager transactions)
         State?.Participant?.Leave();
         LeaderContext? leader = State?.MarkedBy;
         State = null;
-        return leader is not null && transactions is IRelationalConnection { CurrentTransaction: null } connection
-            ? leader.FindUnmark(connection.DbConnection, willClose: false)
-            : null;
+        if (leader is null || transactions is not IRelationalConnection { CurrentTransaction: null } holder) return null;
+        return EntityFrameworkInternals.FindConnection(holder) is { } connection ? leader.FindUnmark(connection, willClose: false) : null;
     }
 }

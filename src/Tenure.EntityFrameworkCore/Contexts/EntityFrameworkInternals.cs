@@ -56,6 +56,9 @@ internal static class EntityFrameworkInternals
     /// <summary>The public way would dispose of the former connection, and forget its connection string or data source.</summary>
     public static void ReplaceConnection(IRelationalConnection of, DbConnection connection) => Connection!.SetValue(of, connection);
 
+    /// <summary>The public way would create one, also for a context that has been disposed of.</summary>
+    public static DbConnection? FindConnection(IRelationalConnection of) => (DbConnection?)Connection!.GetValue(of);
+
     /// <summary>EF Core copies this from the execution strategy only once, at a context's first use.</summary>
     public static void SetBuffering(DbContext context, bool buffers)
     {

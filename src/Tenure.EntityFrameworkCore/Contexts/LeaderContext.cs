@@ -147,10 +147,9 @@ internal sealed partial class LeaderContext(
         // The next leader must be able to end a session that still locks the fence's row.
         bool isInTransaction = state.CommandTransaction is not null || FencedTransaction.On(connection) is not null;
         if (isInTransaction || connection.State != ConnectionState.Open || connection is WorkConnection) return null;
-        FenceRow row = fence.Row(connection, Token);
-        if (!row.Table.NeedsUnmark(Token, willClose)) return null;
         state.MarkedBy = null;
-        return () => row.UnmarkAsync(Token, willClose);
+        FenceRow row = fence.Row(connection, Token);
+        return row.Table.NeedsUnmark(Token, willClose) ? () => row.UnmarkAsync(Token, willClose) : null;
     }
 
     public void ThrowIfCannotCommit(Guid transactionId)

@@ -11,6 +11,8 @@ internal static class Regressions
 
         // A full pool disposes of a context that it has reset before.
         Atomic(Engine.MariaDb, Nested(), Nested(), Use(Way.DbConnection, 1, Insert(4))),
+        Atomic(Engine.MariaDb, Nested(), Nested()) with { Kind = Kind.Job },
+        Atomic(Engine.Postgres, Nested(), Nested()) with { Kind = Kind.Job },
 
         Atomic(Engine.Sqlite, Use(Way.Office, 1, Leaves.CloseConnection()), Use(Way.DbConnection, 1, Insert(2))),
 
@@ -30,7 +32,7 @@ internal static class Regressions
     }
 
     private static Step Nested(int depth = Books.PoolSize + 1) =>
-        depth == 0 ? Leaves.ExecuteUpdate(isSync: false) : Use(Way.Office, 1, Leaves.Query(2, isSync: false), Nested(depth - 1));
+        depth == 0 ? Leaves.Query(2, isSync: false) : Use(Way.Office, 1, Leaves.ExecuteUpdate(isSync: false), Nested(depth - 1));
 
     private static Step Use(Way way, int book, params Step[] body) => Blocks.Use(way, Site.OwnScope, book, isInjected: false, body);
 
