@@ -20,7 +20,9 @@ internal sealed class Work(IServiceProvider services)
 /// </summary>
 internal sealed class PlanHost(PlanTrial trial, bool isSuccessor) : IAsyncDisposable
 {
-    private readonly StoppedCalendar _calendar = new(trial.Number);
+    /// <summary>A job's first tick is later than its record. So a new host begins early, to get the same tick as a reused one.</summary>
+    private readonly StoppedCalendar _calendar = new(trial.Number - 1);
+
     private IHost? _host;
     private Attempt? _attempt;
     private string? _election;
@@ -60,10 +62,10 @@ internal sealed class PlanHost(PlanTrial trial, bool isSuccessor) : IAsyncDispos
     /// <summary>Requests the trial's tick, and waits until it gets no further attempt on this host.</summary>
     public async Task RunTickAsync()
     {
-        _calendar.MoveTo(Trial.Number);
         ScheduledJob job = Job;
         TimeSpan interval = TimeSpan.FromMilliseconds(4);
         await Eventually.IsTrueAsync("the job exists", async token => await job.GetStatusAsync(token) is not null, interval);
+        _calendar.MoveTo(Trial.Number);
         _attempt = null;
         await job.RunNowAsync();
         await Eventually.IsTrueAsync("the tick is over", IsOverAsync, interval);
@@ -136,6 +138,7 @@ internal sealed class PlanHost(PlanTrial trial, bool isSuccessor) : IAsyncDispos
         if (IsRetired) return;
         (_isBusy, _election) = (true, run.Tick!.Job);
         Attempt attempt = _attempt = new(Trial, this, run.Tick.Attempt, run.CancellationToken);
+        if (run.Tick.Time != _calendar.GetUtcNow()) Trial.Report("generator", $"{attempt} has another tick than its trial: {run.Tick}");
         try
         {
             if (isSuccessor) await Trial.WaitForFormerAsync();
