@@ -43,6 +43,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
     private readonly OrderedDictionary<string, Entry> _heldBack = [];
     private readonly Dictionary<string, Entry> _observing = [];
     private readonly CrashRetries _crashRetries = new();
+    private Queue<string> _waiting = [];
     private int _reads;
     private long _visits;
 
@@ -92,6 +93,12 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         RequestRead(job);
     }
 
+    /// <summary>
+    /// Reads the jobs for which a replica with a free slot would campaign by now, each once for its place in the agenda. They may be
+    /// thousands, so all requested reads go first, such as those of the jobs that need a takeover.
+    /// </summary>
+    public void ReadWaiting(long now) => _waiting = new(_entries.Where(job => job.Value.WaitsUnread(now)).Select(job => job.Key));
+
     /// <summary>A read goes on as a standby, which may last for hours. So it no longer counts among the reads.</summary>
     public void OnStandby(string job)
     {
@@ -128,6 +135,13 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         while (_reads < MaxReads && _unread.TryDequeue(out string? job))
         {
             if (_entries.GetValueOrDefault(job) is { NeedsRead: true, IsVisited: false }) return Begin(job, VisitKind.Read);
+        }
+
+        while (_reads < MaxReads / 2 && _waiting.TryDequeue(out string? job))
+        {
+            if (_entries.GetValueOrDefault(job) is not { } entry || !entry.WaitsUnread(now)) continue;
+            entry.ReadFor = entry.WakeAt;
+            return Begin(job, VisitKind.Read);
         }
 
         return null;
@@ -225,8 +239,13 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         /// <summary>The last token of its fence that has caused a read.</summary>
         public long RaisedToken { get; set; }
 
+        /// <summary>The last <see cref="WakeAt"/> that has caused a read in <see cref="ReadWaiting"/>.</summary>
+        public long? ReadFor { get; set; }
+
         public long? DueAt => WakeAt + OnDemandRules.LeadTime;
 
         public bool IsVisited => Phase is JobPhase.Reading or JobPhase.Campaigning;
+
+        public bool WaitsUnread(long now) => Phase is JobPhase.Planned or JobPhase.HeldBack && WakeAt <= now && ReadFor != WakeAt;
     }
 }

@@ -80,6 +80,41 @@ public sealed class JobQueueTests
         TakeAll().ShouldBe(Enumerable.Repeat(VisitKind.Ahead, 20));
     }
 
+    [Fact]
+    public void A_stalled_replica_reads_a_waiting_job_once_for_each_tick()
+    {
+        Plan("waiting", at: 1);
+        Plan("later", at: Now + 1);
+        _queue.TryTakeSlot().ShouldBeTrue();
+
+        ReadWaiting(thenAt: 1).ShouldBe(["waiting"]);
+        ReadWaiting(thenAt: 1).ShouldBeEmpty();
+        _queue.RequestRead("waiting");
+        ReadWaiting(thenAt: 2).ShouldBe(["waiting"]);
+        ReadWaiting(thenAt: 2).ShouldBe(["waiting"]);
+
+        List<string> ReadWaiting(long thenAt)
+        {
+            _queue.ReadWaiting(Now);
+            List<string> read = [];
+            while (_queue.TakeNext(Now) is var (job, _)) read.Add(job);
+            read.ForEach(job => _queue.End(job, new VisitResult.Sleeps(thenAt)));
+            return read;
+        }
+    }
+
+    [Fact]
+    public void The_read_for_a_takeover_does_not_wait_for_those_of_a_stalled_replica()
+    {
+        BeginBurst(runs: 0, endedAt: Now, plannedAt: 1);
+        _queue.ReadWaiting(Now);
+        TakeAll().ShouldNotBeEmpty();
+
+        _queue.OnRaised("99", token: 1, Now);
+
+        _queue.TakeNext(Now).ShouldBe(("99", VisitKind.Read));
+    }
+
     private void BeginBurst(int runs, long endedAt, long plannedAt)
     {
         for (int job = 0; job < 100; job++) Plan($"{job}", plannedAt);

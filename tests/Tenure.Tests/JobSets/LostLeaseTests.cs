@@ -29,6 +29,7 @@ public sealed class LostLeaseTests : IAsyncLifetime
     private readonly FakeTimeProvider _clock = new(DateTimeOffset.Parse("2027-01-01T00:10:00Z"));
     private readonly ConcurrentQueue<string> _started = [];
     private readonly ConcurrentQueue<FencingToken> _raised = [];
+    private Func<CancellationToken, Task> _work = _ => Task.CompletedTask;
     private IHost _host = null!;
 
     private JobSet Jobs => _host.Get<JobSet>();
@@ -161,6 +162,36 @@ public sealed class LostLeaseTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_wait_for_a_lease_without_a_run_begins_while_all_slots_are_blocked()
+    {
+        DateTimeOffset tick = await BlockSlotBeforeTickAsync();
+        HoldElsewhere();
+
+        _clock.SetUtcNow(tick);
+        await Eventually.IsTrueAsync("the host stands by", () =>
+        {
+            _clock.Advance(TimeSpan.FromMilliseconds(50));
+            return Dispatcher.Find("bill:0")!.Visit?.Candidate is not null;
+        });
+
+        // From then on, the late jobs are read in turn anyway.
+        _clock.GetUtcNow().ShouldBeLessThan(tick.AddMilliseconds(JobVerdict.MinGrace));
+    }
+
+    [Fact]
+    public async Task A_waiting_job_whose_lease_could_not_be_read_recovers_without_a_slot()
+    {
+        DateTimeOffset tick = await BlockSlotBeforeTickAsync();
+        _records["bill:0"].BeforeRead = () => Task.FromException(new UnauthorizedAccessException());
+        _clock.SetUtcNow(tick);
+        await PassUntilAsync("the read fails", () => Dispatcher.Find("bill:0")!.Known.Failure is not null);
+
+        _records["bill:0"].BeforeRead = () => Task.CompletedTask;
+
+        await PassUntilAsync("the job recovers", () => Dispatcher.Find("bill:0")!.Known.Failure is null);
+    }
+
+    [Fact]
     public async Task Startup_steps_wait_together()
     {
         string[] steps = ["migrate", "roles", "index"];
@@ -241,12 +272,30 @@ public sealed class LostLeaseTests : IAsyncLifetime
     private async Task BeginElsewhereAsync()
     {
         using LeaderElection paused = _host.Services.Election("shop").OpenJob("bill:0");
-        long token = TokenHistory.NumberOfDate(_clock);
-        ElectionRecord lease = ElectionRecord.Free("bill:0", token, Guid.NewGuid()).HeldBy("paused", Guid.NewGuid(), Lease);
-        _records["bill:0"].Text = Encoding.UTF8.GetString(lease.ToBytes());
+        long token = HoldElsewhere();
         long now = Timetable.Now(_clock);
         RunState run = new(now, Attempt: 1, IsManual: true, "paused", now, Ended: null, RunStatus.Running, Error: null);
         await new ScheduleDocument(paused).UpdateAsync(seen => seen.State! with { Token = token, Cursor = now, Runs = [run] }, default);
+    }
+
+    /// <summary>Returns the next tick.</summary>
+    private async Task<DateTimeOffset> BlockSlotBeforeTickAsync()
+    {
+        await StartAfterFirstTicksAsync();
+        DateTimeOffset tick = NextTick;
+        _work = lost => Task.Delay(Timeout.Infinite, lost);
+        _clock.SetUtcNow(tick - TimeSpan.FromHours(1));
+        await Jobs.GetJob("bill", "1").RunNowAsync();
+        await PassUntilAsync("the slot is blocked", () => _started.Count > Tenants);
+        return tick;
+    }
+
+    private long HoldElsewhere()
+    {
+        long token = TokenHistory.NumberOfDate(_clock);
+        ElectionRecord lease = ElectionRecord.Free("bill:0", token, Guid.NewGuid()).HeldBy("paused", Guid.NewGuid(), Lease);
+        _records["bill:0"].Text = Encoding.UTF8.GetString(lease.ToBytes());
+        return token;
     }
 
     /// <summary>Returns when the host has noticed it.</summary>
@@ -268,7 +317,11 @@ public sealed class LostLeaseTests : IAsyncLifetime
                 .AddForEach(
                     "bill",
                     (_, _) => Task.FromResult(Enumerable.Range(0, Tenants).Select(tenant => new NamedSchedule($"{tenant}", "@weekly"))),
-                    (_, tick, _, lost) => Task.Run(() => _started.Enqueue(tick.Job), lost));
+                    (_, tick, _, lost) =>
+                    {
+                        _started.Enqueue(tick.Job);
+                        return _work(lost);
+                    });
         });
         await _host.StartAsync();
         await PassUntilAsync("the first wait has begun", () =>

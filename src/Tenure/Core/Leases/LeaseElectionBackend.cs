@@ -13,6 +13,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
     {
         BatchesRequests = store.BatchesRequests,
         CheckLeasesAsync = store.CheckLeasesAsync,
+        ReadersTimeLeases = !store.ExpiresLeases,
         ReadLeaseAsync = ReadLeaseAsync,
         Server = store.Server,
         ReadLastTokenAsync = store.ReadLastTokenAsync,

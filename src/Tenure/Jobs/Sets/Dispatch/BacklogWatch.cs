@@ -4,6 +4,10 @@ namespace Tenure.Jobs;
 /// Finds out which of the jobs that wait for a slot here were begun by another replica, so that this one stands by for them. If the
 /// other fails, its locks may be what keeps all slots busy. One query of each fence shows these jobs, however many wait.
 /// </summary>
+/// <remarks>
+/// No fence shows the lease of a job that the other had just finished, or not yet begun. Where readers time a lease, the wait for it
+/// would begin only after the takeovers have freed a slot. So there, the waiting jobs are also read while no run ends.
+/// </remarks>
 internal sealed class BacklogWatch(JobDispatcher dispatcher)
 {
     /// <summary>How late a job has to be. Where readers time a lease, a standby must begin within five seconds of its renewal.</summary>
@@ -17,8 +21,11 @@ internal sealed class BacklogWatch(JobDispatcher dispatcher)
         while (true)
         {
             await Set.Runtime.DelayAsync(Interval, stopping);
-            if (!dispatcher.HasBacklog(dispatcher.Now - (long)Interval.TotalMilliseconds)) continue;
-            foreach (IMultiElectionFence fence in dispatcher.Site.Fences.OfType<IMultiElectionFence>()) await ReadAsync(fence, stopping);
+            long since = dispatcher.Now - (long)Interval.TotalMilliseconds;
+            if (!dispatcher.HasBacklog(since)) continue;
+            IMultiElectionFence[] fences = [.. dispatcher.Site.Fences.OfType<IMultiElectionFence>()];
+            if (fences is not [] && Set.Backend.Capabilities.ReadersTimeLeases) dispatcher.ReadWaitingIfStalled(since);
+            foreach (IMultiElectionFence fence in fences) await ReadAsync(fence, stopping);
             await Set.Runtime.DelayAsync(Interval, stopping);
         }
     }

@@ -10,6 +10,7 @@ internal sealed partial class JobDispatcher
 
     private readonly Lookahead _lookahead;
     private readonly bool _isLookaheadForced;
+    private long _lastRunEnded;
 
     /// <summary>Whether a job should have started, and waits for a slot.</summary>
     public bool HasWaiting
@@ -50,6 +51,18 @@ internal sealed partial class JobDispatcher
             {
                 if (Find(token.Scope) is { } job && token.Number > job.State?.Token) _queue.OnRaised(job.Name, token.Number, now);
             }
+        }
+
+        Wake();
+    }
+
+    /// <summary>Reads the waiting jobs, unless a run has ended after this instant.</summary>
+    public void ReadWaitingIfStalled(long since)
+    {
+        long now = Now;
+        lock (_gate)
+        {
+            if (_lastRunEnded <= since) _queue.ReadWaiting(now);
         }
 
         Wake();
@@ -102,6 +115,7 @@ internal sealed partial class JobDispatcher
         long now = Now;
         lock (_gate)
         {
+            if (hasRun) _lastRunEnded = now;
             if (countsForLookahead) _lookahead.OnTurnEnded(now);
             if (_ready is [var first, ..])
             {

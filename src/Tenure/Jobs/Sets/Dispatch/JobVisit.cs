@@ -72,7 +72,7 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
         }
         catch (Exception exception)
         {
-            failure = dispatcher.Journal.VisitFailed(job.Name, exception, hasCampaigned: Candidate is not null);
+            failure = dispatcher.Journal.VisitFailed(job.Name, exception, hasCampaigned: _mayLead && Candidate is not null);
             SetFailure(failure);
         }
 
