@@ -84,6 +84,9 @@ internal sealed class Attempt(JobHost host, Tick tick, FencingToken token, Cance
         return true;
     }
 
+    /// <summary>Follows a fault in a commit. Only a tick could show a retry whether that has landed.</summary>
+    public void OnCommitInDoubt() => _isRetriable &= Trial.Job.HasTick;
+
     public void Disturb(bool isTransient)
     {
         Interlocked.Increment(ref _faults);

@@ -67,7 +67,17 @@ internal static partial class JobFaults
     /// <summary>Delays a fault until an event of EF Core, which may come after the end of the delegate.</summary>
     public static Statement At(Hook hook, Statement fault) => new(
         $"{fault.Text} at the next {hook}",
-        async frame => frame.Attempt!.Host.Hooks.Plan(frame.Sales, hook, () => fault.RunAsync(frame)),
+        async frame => frame.Attempt!.Host.Hooks.Plan(frame.Sales, hook, async () =>
+        {
+            try
+            {
+                await fault.RunAsync(frame);
+            }
+            finally
+            {
+                if (hook != Hook.Saved) frame.Attempt.OnCommitInDoubt();
+            }
+        }),
         fault.Traits | Traits.NeedsHooks);
 
     public static Statement Loss(int? roundTrip, Delivery delivery) =>
@@ -98,6 +108,7 @@ internal static partial class JobFaults
                 attempt.Note($"{text} at {request}");
                 // The strategy for MariaDB does not retry every lost connection, and none sees an ignored one.
                 attempt.Disturb(frame.Job.Engine == Engine.Postgres && !frame.Job.Has(Habits.IgnoresErrors));
+                if (CommitStatement().IsMatch(request)) attempt.OnCommitInDoubt();
                 return strike(attempt);
             }
         }
