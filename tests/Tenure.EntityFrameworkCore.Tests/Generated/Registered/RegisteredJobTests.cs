@@ -29,8 +29,18 @@ public sealed class RegisteredJobTests(ITestOutputHelper output)
     [SkippableFact]
     [Trait("Category", "All")]
     [Trait("Category", "Liveness")]
-    public Task The_programs_of_MariaDB_have_their_result_on_MySQL() =>
-        SearchAsync(Engine.MariaDb, Search.ChosenSeeds() ?? Enumerable.Range(1, TestRun.Choose(UsualCount, 3000)), Server.StartMySqlAsync);
+    public Task The_programs_of_MariaDB_have_their_result_on_MySQL()
+    {
+        IEnumerable<int> seeds = Search.ChosenSeeds() ?? Enumerable.Range(1, TestRun.Choose(UsualCount, 3000));
+        return SearchAsync(
+            Engine.MariaDb, seeds.Where(seed => !PlanGenerator.Generate(seed).Root.All.Any(MayWaitForItsGap)), Server.StartMySqlAsync);
+
+        // On MySQL, an insertion that a savepoint has undone locks the table's end, so a handler would wait for its caller.
+        static bool MayWaitForItsGap(Step step) => Is(step, "transaction")
+            && step.All.Any(inner => Is(inner, "savepoint, rolled back")) && step.All.Any(inner => Is(inner, "use "));
+
+        static bool Is(Step step, string kind) => step.Text.StartsWith(kind, StringComparison.Ordinal);
+    }
 
     private async Task SearchAsync(Engine engine, IEnumerable<int> all, Func<Task<Server>>? start = null)
     {
