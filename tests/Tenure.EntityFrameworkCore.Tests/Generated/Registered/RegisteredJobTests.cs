@@ -37,7 +37,8 @@ public sealed class RegisteredJobTests(ITestOutputHelper output)
 
         // On MySQL, an insertion that a savepoint has undone locks the table's end, so a handler would wait for its caller.
         static bool MayWaitForItsGap(Step step) => Is(step, "transaction")
-            && step.All.Any(inner => Is(inner, "savepoint, rolled back")) && step.All.Any(inner => Is(inner, "use "));
+            && step.All.Any(inner => Is(inner, "savepoint, rolled back"))
+            && step.All.Any(inner => Is(inner, "use ") || Is(inner, "transactions of two"));
 
         static bool Is(Step step, string kind) => step.Text.StartsWith(kind, StringComparison.Ordinal);
     }
