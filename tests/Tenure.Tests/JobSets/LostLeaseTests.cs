@@ -149,6 +149,21 @@ public sealed class LostLeaseTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_job_that_was_due_when_its_record_was_lost_is_fenced_although_nobody_has_seen_its_run()
+    {
+        await StartAfterFirstTicksAsync();
+        _raised.Clear();
+        foreach (StandInRecord record in _records.Values) record.Text = null;
+
+        _clock.SetUtcNow(NextTick + TimeSpan.FromHours(1));
+        await WaitForAllTenantsAsync();
+        _clock.Advance(Lease * 1.1);
+
+        await PassUntilAsync("all fences are raised", () => _raised.DistinctBy(token => token.Scope).Count() == Tenants);
+        _started.Count.ShouldBe(Tenants);
+    }
+
+    [Fact]
     public async Task A_reader_finds_a_run_abandoned_when_its_lease_has_not_changed_since_an_earlier_read()
     {
         await StartAfterFirstTicksAsync();

@@ -21,7 +21,7 @@ internal sealed record JobKnowledge
     /// <summary>Null unless the wait for a lost lease has begun, and no run can have started since.</summary>
     public LossWait? LossWait { get; init; }
 
-    /// <summary>Whether a run that this replica has seen may have left locks, and nobody has raised the fences since.</summary>
+    /// <summary>Whether a run may have left locks, and nobody has raised the fences since.</summary>
     public bool NeedsRaise { get; init; }
 
     /// <summary>A run whose result may not be stored yet.</summary>
@@ -46,13 +46,15 @@ internal sealed record JobKnowledge
 
         int needed = state.Runs.TakeWhile(run => run.IsRerun || run.Status != RunStatus.Succeeded).Count() + 1;
         if (needed < state.Runs.Count) state = state with { Runs = [.. state.Runs.Take(needed)] };
-        bool needsRaise = (NeedsRaise && state.Token == State!.Token) || MayHaveLeftLocks(state);
+        bool needsRaise = (NeedsRaise && state.Token == State!.Token) || MayHaveLeftLocks(state, now);
         return this with { State = state, AsOf = now, Rules = Rules?.After(state, now), NeedsRaise = needsRaise };
     }
 
     /// <summary>The store has lost the run, or it has failed on another replica, which may no longer reach the database.</summary>
-    private bool MayHaveLeftLocks(ScheduleState next)
+    private bool MayHaveLeftLocks(ScheduleState next, long now)
     {
+        // Another replica may have begun a job that was due, and only the lost record would have shown that.
+        if (State is { Token: > 0 } && next.Token == 0 && Rules?.NeedsLease(State, now) == true) return true;
         if (State?.Last is not { Status: RunStatus.Running } run) return false;
         bool hasFailed = next.Token == State.Token && next.Last is { Status: RunStatus.Failed or RunStatus.Interrupted };
         return next.Token == 0 || (hasFailed && run.Runner != Rules?.Runner);
