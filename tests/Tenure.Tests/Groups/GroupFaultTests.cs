@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using Tenure.Groups;
 using Tenure.Protocols.Groups;
 using Tenure.Tests.Hosting;
+using Tenure.Tests.Records;
 
 namespace Tenure.Tests.Groups;
 
@@ -139,7 +140,7 @@ public sealed class GroupFaultTests
         (await Should.ThrowAsync<LeaderElectionException>(() => GroupReset.RunAsync(election, default)))
             .Message.ShouldBe("Group 'orders': 'm0' still has its lease; stop all members before a reset");
 
-        await record.TryWriteAsync("group 1\nnonsense"u8.ToArray(), (await record.ReadAsync(default))!.Version, default);
+        await record.OverwriteAsync("group 1\nnonsense"u8.ToArray());
         await a.HealthAsync(HealthStatus.Degraded, "is damaged, and was not changed");
         (await RefusalAsync(await hosts.StartAsync(2))).ShouldContain("is damaged, and was not changed");
         hosts.Running.ShouldBe(hosts.Started);
@@ -164,7 +165,7 @@ public sealed class GroupFaultTests
         await Eventually.IsTrueAsync("the owner has left", () => empty.Group.Current!.Members.Count == 1);
         GroupMember former = empty.Group.Self!;
 
-        await record.TryWriteAsync("group 1\nnonsense"u8.ToArray(), (await record.ReadAsync(default))!.Version, default);
+        await record.OverwriteAsync("group 1\nnonsense"u8.ToArray());
         await GroupReset.RunAsync(election, default);
         await Eventually.IsTrueAsync("it has joined again", () => empty.Group.Self is { } self && !self.Equals(former));
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Tenure.Tests.Hosting;
+using Tenure.Tests.Records;
 using static Tenure.Tests.JobSets.SetReplicas;
 
 namespace Tenure.Tests.JobSets;
@@ -185,12 +186,12 @@ public sealed class JobSetTests
         using LeaderElection election = Jobs.JobCandidates.OpenJob(host.Services.Election("shop"), "bad");
         IVersionedObject record = election.OpenRecord("schedule");
         VersionedContent intact = (await record.ReadAsync(default))!;
-        string? damaged = await record.TryWriteAsync("schedule 1\n{"u8.ToArray(), intact.Version, default);
+        await record.OverwriteAsync("schedule 1\n{"u8.ToArray());
 
         replicas.Clock.Advance(Hour);
         await replicas.StartsAsync(1);
         (await ReportsAsync(host, "is damaged")).Data["problems"].ShouldBe("job_unreadable");
-        await record.TryWriteAsync(intact.Content, damaged, default);
+        await record.OverwriteAsync(intact.Content);
         await replicas.StartsAsync(2);
 
         replicas.Ticks.ShouldBe(["bad 01:00", "good 01:00"]);

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 using Tenure.Jobs;
 using Tenure.Tests.Elections;
 using Tenure.Tests.Hosting;
+using Tenure.Tests.Records;
 using static Tenure.Tests.Schedules.MonitoredJob;
 
 namespace Tenure.Tests.Schedules;
@@ -123,7 +124,7 @@ public sealed class JobHealthTests : IAsyncLifetime
         IHost[] hosts = [await _job.StartAsync(), await _job.StartAsync()];
         IVersionedObject record = hosts[0].Get<ILeaderElection>().OpenRecord("schedule");
 
-        await record.TryWriteAsync("schedule 1\n{"u8.ToArray(), (await record.ReadAsync(default))!.Version, default);
+        await record.OverwriteAsync("schedule 1\n{"u8.ToArray());
 
         foreach (IHost host in hosts)
         {
