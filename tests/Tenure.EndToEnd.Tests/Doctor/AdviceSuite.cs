@@ -290,10 +290,16 @@ public abstract class AdviceSuite
             await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync(new ClusterOptions(InMemory: true));
             await OverwriteAsync(cluster.Endpoints, mebibytes: 101);
             await new Testing.Elections.Etcdctl(cluster.Endpoints).RunAsync("compact", "--physical", "102");
-            // etcd counts the free pages again at its next commit.
-            await OverwriteAsync(cluster.Endpoints, mebibytes: 1);
+            Client client = new(cluster.Endpoints, "no prefix");
+            Findings hollow = await Eventually.HasAsync("etcd has counted the free pages", async _ =>
+            {
+                // etcd counts them only at a commit, and a page that a reader still holds becomes free at a later one.
+                (await client.OutputOfAsync("v", "put", "small")).ShouldSucceed();
+                Findings found = await Findings.AskAsync(cluster.Endpoints);
+                return found.Of("fragmentation").Any(line => line.StartsWith("note", StringComparison.Ordinal)) ? found : null;
+            });
 
-            await (await Findings.UntilAsync(cluster.Endpoints, "fragmentation", "note")).AdviceOf("fragmentation").RunAsync();
+            await hollow.AdviceOf("fragmentation").RunAsync();
 
             await Findings.UntilAsync(cluster.Endpoints, "fragmentation", "ok");
         }
