@@ -140,7 +140,7 @@ public sealed class FenceCommandTests : IDisposable
     [SkippableFact]
     public async Task A_user_without_a_name_or_a_home_writes_by_its_number()
     {
-        Installed.Require(Environment.IsPrivilegedProcess, "Only root can become another user.");
+        await Unprivileged.RequireAccessAsync(TenureCommand.File);
         await RunAsync("", "fence", "provision", Fenced, "--scope", "nightly");
         await Command.RunAsync("chown", ["-R", "12345", _folder.FullName]);
 

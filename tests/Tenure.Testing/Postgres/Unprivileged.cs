@@ -7,9 +7,18 @@ public static class Unprivileged
     public static async Task<ChildProcess> StartAsync(string program, IEnumerable<string> arguments, TempFolder folder)
     {
         if (!Environment.IsPrivilegedProcess) return ChildProcess.Start(program, arguments);
+        await RequireAccessAsync(program);
         await Command.RunAsync("chown", ["nobody:nogroup", folder.FullName]);
         // The signal at the parent's death is said once more, because a change of user takes it back.
         return ChildProcess.Start(
             "setpriv", ["--reuid=nobody", "--regid=nogroup", "--clear-groups", "--pdeathsig", "KILL", "--", program, .. arguments]);
+    }
+
+    /// <summary>Skips the test unless another user can run the file, which a clone in a folder such as /root prevents.</summary>
+    public static async Task RequireAccessAsync(string file)
+    {
+        Installed.Require(Environment.IsPrivilegedProcess, "Only root can become another user.");
+        CommandOutput read = await Command.RunAsync("setpriv", ["--reuid=nobody", "--regid=nogroup", "--clear-groups", "test", "-r", file]);
+        Installed.Require(read.ExitCode == 0, $"Other users cannot read {file}. Move the clone to a folder that they may enter.");
     }
 }

@@ -160,7 +160,7 @@ public sealed class LocalProcessTests : IDisposable
     [SkippableFact]
     public async Task A_directory_that_this_user_may_not_write_to_is_refused()
     {
-        Installed.Require(Environment.UserName == "root", "Only root can become another user.");
+        await Unprivileged.RequireAccessAsync(typeof(LocalWorker).Assembly.Location);
         CommandOutput output = await Command.RunAsync(
             "setpriv",
             [
