@@ -14,7 +14,7 @@ public static class Unprivileged
             "setpriv", ["--reuid=nobody", "--regid=nogroup", "--clear-groups", "--pdeathsig", "KILL", "--", program, .. arguments]);
     }
 
-    /// <summary>Skips the test unless another user can run the file, which a clone in a folder such as /root prevents.</summary>
+    /// <summary>Skips the test, or fails it in CI, if other users cannot read the file, as in a clone below /root.</summary>
     public static async Task RequireAccessAsync(string file)
     {
         Installed.Require(Environment.IsPrivilegedProcess, "Only root can become another user.");
