@@ -242,7 +242,7 @@ internal sealed class RaftNode
     }
 
     /// <summary>
-    /// The driver reports that a snapshot is durable. From now on the leader sends it to followers that lag too far. The log
+    /// The driver has a snapshot, or will write one on demand. From now on the leader sends it to followers that lag too far. The log
     /// forgets its entries up to and including <paramref name="through"/>. It keeps the entries between that index and the
     /// snapshot's end, so that a follower that lags a little needs no snapshot.
     /// </summary>

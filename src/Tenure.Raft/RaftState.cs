@@ -250,7 +250,7 @@ internal sealed class RaftState
     }
 
     /// <summary>
-    /// The driver has made a snapshot durable. Entries up to <paramref name="through"/>, including it, are no longer
+    /// The driver can provide a snapshot. Entries up to <paramref name="through"/>, including it, are no longer
     /// needed.
     /// </summary>
     public void Compact(LogBase snapshot, LogIndex through)

@@ -1,4 +1,5 @@
 using Tenure.Node;
+using Tenure.Node.Loop;
 using Tenure.Node.Snapshots;
 using Tenure.Raft;
 using Tenure.Simulator.Clients;
@@ -75,7 +76,8 @@ internal sealed record Scenario
                 RaftOptions = id => options with { Id = id },
                 Spares = spares,
                 HasUsers = workload.Users > 0,
-                Snapshots = DrawSnapshots(random),
+                Snapshots = DrawSnapshots(random, hasLargeStore: HasLargeStore(seed)),
+                MaxCost = HasLargeStore(seed) ? 1 : LongEntry.MinCost,
                 SegmentBytes = 1 << (10 + random.Below(6)),
                 MaxSync = random.Between(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(15)),
             },
@@ -88,16 +90,22 @@ internal sealed record Scenario
     }
 
     /// <summary>
-    /// In half of the runs, applying takes time until the faults end, and a batch applies only a few entries. This uses its
-    /// own random numbers.
+    /// In half of the runs, applying takes time until the faults end, and a batch applies only a few entries. Some long
+    /// entries take seconds. This uses its own random numbers.
     /// </summary>
     public WorkTimes WorkOf(NodeId member)
     {
         if (!RandomStream.Of(Seed, "work").Chance(500)) return WorkTimes.None;
         RandomStream random = RandomStream.Of(Seed, $"work of {member}");
         TimeSpan entry = random.Between(TimeSpan.FromMicroseconds(50), TimeSpan.FromMilliseconds(6));
-        return new WorkTimes(entry, entry * (1 + random.Below(3)));
+        return new WorkTimes(entry, entry * (1 + random.Below(3)))
+        {
+            LongEntry = () => random.Between(TimeSpan.Zero, random.Chance(30) ? TimeSpan.FromSeconds(3) : 4 * entry),
+        };
     }
+
+    /// <summary>In some runs the store stands for a large one: an entry with two keys is long, and snapshots wait for the log.</summary>
+    private static bool HasLargeStore(ulong seed) => RandomStream.Of(seed, "large store").Chance(200);
 
     /// <summary>
     /// In most runs urgent frames have their own connections, and in half of these the other frames are often late. This
@@ -226,10 +234,11 @@ internal sealed record Scenario
     };
 
     /// <summary>Usually after so few entries that a run has several snapshots. Sometimes the log's memory is the limit.</summary>
-    private static SnapshotPolicy DrawSnapshots(RandomStream random)
+    private static SnapshotPolicy DrawSnapshots(RandomStream random, bool hasLargeStore)
     {
         if (!random.Chance(700)) return SnapshotPolicy.Default;
         ulong entries = (ulong)(5 + random.Below(60));
+        if (hasLargeStore) return new SnapshotPolicy(entries, 2048) { SmallStoreBytes = 0 };
         return new SnapshotPolicy(entries, entries % 4 == 0 ? 4096 : 1 << 20);
     }
 

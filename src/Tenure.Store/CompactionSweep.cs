@@ -16,6 +16,9 @@ internal sealed class CompactionSweep(StoreState state)
     /// </summary>
     private const int StepsAtOnce = 256;
 
+    /// <summary>A visit that drops or copies so many versions of one key counts as one step more.</summary>
+    private const int VersionsPerStep = 32;
+
     /// <summary>
     /// How many of the log's first events were visited. They may stay in memory for a while, because removing them is
     /// only efficient for a whole chunk.
@@ -38,30 +41,31 @@ internal sealed class CompactionSweep(StoreState state)
     public void Advance(int steps)
     {
         if (!_pending) return;
-        while (steps-- > 0 && _pending) Visit();
+        while (steps > 0 && _pending) steps -= 1 + (Visit() / VersionsPerStep);
         if (!_pending || _visited >= EventLog.ChunkLength) DropVisited();
     }
 
     /// <summary>
     /// Visits the next key. The events of the compact revision itself stay, because a watch may begin there, but their
-    /// keys are visited, too.
+    /// keys are visited, too. Returns how many versions it has dropped or copied.
     /// </summary>
-    private void Visit()
+    private int Visit()
     {
         _pending = _visited < state.Events.Count && state.Events[_visited].ModRevision <= state.CompactRevision;
-        if (_pending) Trim(state.Events[_visited++].Key);
+        return _pending ? Trim(state.Events[_visited++].Key) : 0;
     }
 
-    private void Trim(Bytes key)
+    private int Trim(Bytes key)
     {
-        if (!state.Keys.Current.TryFind(key, out KeyHistory history)) return;
+        if (!state.Keys.Current.TryFind(key, out KeyHistory history)) return 0;
         int obsolete = history.CountObsolete(state.CompactRevision);
-        if (obsolete == 0) return;
+        if (obsolete == 0) return 0;
         long freed = StoreSize.OfFirst(history, obsolete);
         state.KeysSize -= freed;
         state.FreedSize += freed;
         if (obsolete == history.Count) state.Keys.Remove(key);
         else state.Keys.Slot(key, out _) = history.WithoutFirst(obsolete);
+        return history.Count;
     }
 
     private void DropVisited()

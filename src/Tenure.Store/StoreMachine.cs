@@ -47,16 +47,32 @@ internal sealed class StoreMachine
     /// </summary>
     public CommandResult Stage(Command command, bool isFromLeader = false)
     {
+        CommandResult result = Execute(command, isFromLeader);
+        Executed();
+        return result;
+    }
+
+    /// <summary>
+    /// The first half of <see cref="Stage"/>, which any thread may do after a <see cref="Publish"/>. Until
+    /// <see cref="Executed"/>, the machine's owner may call only that method again, and gets the same root.
+    /// </summary>
+    public CommandResult Execute(Command command, bool isFromLeader)
+    {
         Caller? caller = isFromLeader ? Caller.Server : null;
         if (command is CallerCommand from) (caller, command) = (from.Caller, from.Command);
         StoreError? refusal = CommandRules.CheckApplicable(command) ?? Refuse(caller, command) ?? _state.Alarms.Refuse(command);
         CommandResult result = refusal is { } error ? Failed(error) : Dispatch(command);
         _sweep.Advance();
         _state.EndCommand();
+        return result;
+    }
+
+    /// <summary>The second half of <see cref="Stage"/>.</summary>
+    public void Executed()
+    {
         _hasStaged = true;
         // The published root would keep in memory what the sweep has freed.
         if (_state.FreedSize != _root.FreedSize) Publish();
-        return result;
     }
 
     /// <summary>Returns the root with all commands so far, and makes it the <see cref="Root"/>.</summary>

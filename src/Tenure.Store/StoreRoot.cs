@@ -67,13 +67,13 @@ internal sealed class StoreRoot
         Rights.RefuseRead(query.Range) is { } refusal ? new CommandFailure(Revision, refusal) : DeferredRange.Of(_keyspace, query);
 
     /// <summary>
-    /// Returns how many keys the comparisons and deletes of a command visit when it is applied. It stops counting above
-    /// <paramref name="max"/>.
+    /// Returns about how many keys a command visits when it is applied. It stops counting above <paramref name="max"/>.
     /// </summary>
     public int ApplyCost(Command command, int max)
     {
         if (command is DeleteRangeCommand delete) return _keyspace.ScanCost(delete.Range, max);
-        if (command is not TransactionCommand transaction) return 0;
+        if (command is LeaseRevokeCommand revoke) return _leases.ScanKeysOf(revoke.Lease).Take(max + 1).Count();
+        if (command is not TransactionCommand transaction) return 1;
         int cost = 0;
         for (int i = 0; i < transaction.Comparisons.Count && cost <= max; i++)
             cost += _keyspace.ScanCost(transaction.Comparisons[i].Range, max - cost);

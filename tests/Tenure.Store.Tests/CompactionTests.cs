@@ -82,6 +82,18 @@ public class CompactionTests
     }
 
     [Fact]
+    public void A_key_with_very_many_versions_counts_as_many_steps_of_a_sweep()
+    {
+        var machine = new StoreMachine();
+        for (int i = 0; i < 100_000; i++) machine.Stage(Put($"k{i % 10}"));
+        long size = machine.Publish().Size;
+
+        machine.Apply(new CompactCommand(machine.Root.Revision));
+
+        machine.Root.Size.ShouldBeInRange(size / 2, size - 1);
+    }
+
+    [Fact]
     public void What_the_compact_revision_itself_superseded_is_swept_too()
     {
         StoreState state = StoreRoot.Empty.Thaw();

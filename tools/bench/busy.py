@@ -8,6 +8,10 @@ cluster. It needs root, ip and tc, and runs in network namespaces of its own. Th
   watches-quiet          5,000 watches resume behind 200,000 changes of other keys
   watches-busy           5,000 watches resume, and each gets 2,000 changes
   snapshot               a member that was down needs 4 MB over a link of 2 Mbit/s
+  delete                 one request deletes a million keys, and another compacts them
+  revoke                 the same, but the keys go with their lease
+  delete-watched         the same as delete, with 100 watches of other prefixes at each member, and one of these keys
+  bytes-written          25,000 puts of 500 bytes into a store of 300 MB, with kubeadm's --snapshot-count=10000
 """
 import argparse
 import asyncio
@@ -155,6 +159,10 @@ class Cluster(contextlib.ExitStack):
         stats = [pathlib.Path(f"/proc/{member.process.pid}/stat").read_text().rpartition(")")[2].split() for member in self.members.values()]
         return sum(int(stat[11]) + int(stat[12]) for stat in stats) / os.sysconf("SC_CLK_TCK")
 
+    def bytes_written(self):
+        counters = [pathlib.Path(f"/proc/{member.process.pid}/io").read_text() for member in self.members.values()]
+        return sum(int(re.search(r"^write_bytes: (\d+)", text, re.MULTILINE)[1]) for text in counters)
+
 
 async def beside_renewals(cluster, clients, interval, load):
     """Runs the load while leases are renewed through all members, and adds their figures to its own."""
@@ -262,6 +270,64 @@ async def send_snapshot(cluster, server, mbit=2, values=80, size=50_000):
             "received, MB": (cluster.follower.bytes_from_peers() - received) / 1e6}
 
 
+async def remove_keys(cluster, server, by_lease=False, is_watched=False):
+    async def watch(host):
+        call = (await cluster.connect(host)).open(grpc.WATCH)
+        await call.exchange([field(1, field(1, b"quiet/%d/" % number) + field(2, b"quiet/%d0" % number)) for number in range(100)])
+
+    async def load():
+        await asyncio.sleep(1)
+        removal = (f"{grpc.LEASE}Revoke", field(1, lease)) if by_lease else (f"{KV}DeleteRange", field(1, b"events/") + field(2, b"events0"))
+        began, revision = time.monotonic(), (await cluster.status(cluster.leader)).revision + 1
+        # A request that takes longer than its timeout is still applied.
+        with contextlib.suppress(*FAILURES):
+            await client.call(*removal)
+        for host in cluster.hosts:
+            await until(lambda: has_applied(host, revision))
+        seconds = time.monotonic() - began
+        await asyncio.sleep(2)
+        await until(lambda: client.call(f"{KV}Compact", field(1, revision)))
+        await asyncio.sleep(5)
+        return {"until all have applied it, s": seconds}
+
+    async def has_applied(host, revision):
+        return (await cluster.status(host)).revision >= revision
+
+    renewers, (client,) = await prepare(cluster, f"{server} --max-txn-ops 1000", 1)
+    lease, = await grpc.grant(client, 1, 3600) if by_lease else [0]
+    for first in range(0, options.keys, 1000):
+        puts = (field(1, b"events/%09d" % number) + field(2, b"x") + field(3, lease) for number in range(first, first + 1000))
+        request = b"".join(field(2, field(2, put)) for put in puts)
+        await until(lambda: client.call(f"{KV}Txn", request))
+    if is_watched:
+        await asyncio.gather(*map(watch, cluster.hosts))
+        # This watcher never reads its events, because this script would be too busy with them to time the renewals.
+        watcher = await cluster.connect(cluster.leader)
+        await watcher.open(grpc.WATCH).exchange([field(1, field(1, b"events/") + field(2, b"events0"))])
+        watcher.reading.cancel()
+    await asyncio.sleep(5)
+    return await beside_renewals(cluster, renewers, 0.2, load)
+
+
+async def count_bytes_written(cluster, server, puts=25_000):
+    async def settled():
+        """Returns what the members have written to their disks, when that has stopped growing."""
+        last = -math.inf
+        while (now := cluster.bytes_written()) - last > 100_000:
+            last = now
+            await asyncio.sleep(2.5)
+        return now
+
+    await cluster.start(server, "--snapshot-count", "10000")
+    client = await cluster.connect(cluster.leader)
+    for first in range(0, options.stored_mb * 1000 // 60, 10):
+        await client.burst(f"{KV}Put", [field(1, b"object/%d" % number) + field(2, bytes(60_000)) for number in range(first, first + 10)])
+    before = await settled()
+    for first in range(0, puts, 50):
+        await client.burst(f"{KV}Put", [field(1, b"node/%d" % (number % 500)) + field(2, bytes(500)) for number in range(first, first + 50)])
+    return {"written by each member, MB": (await settled() - before) / 3e6}
+
+
 SCENARIOS = {
     "import-20": (import_values, 20),
     "import-100": (import_values, 100),
@@ -269,6 +335,10 @@ SCENARIOS = {
     "watches-quiet": (resume_watches, 200_000, lambda number: b"quiet/%d" % number),
     "watches-busy": (resume_watches, 2000, lambda _: b"busy"),
     "snapshot": (send_snapshot,),
+    "delete": (remove_keys,),
+    "revoke": (remove_keys, True),
+    "delete-watched": (remove_keys, False, True),
+    "bytes-written": (count_bytes_written,),
 }
 
 
@@ -301,12 +371,14 @@ if __name__ == "__main__":
     parser.add_argument("--value-kib", type=int, default=64, metavar="KIB", help="the size of an imported value (64)")
     parser.add_argument("--writers", type=int, help="concurrent puts of an import (enough for two seconds of the link)")
     parser.add_argument("--streams", type=int, default=200, help="the streams that share the watches (200)")
+    parser.add_argument("--keys", type=int, default=1_000_000, help="the keys that are deleted, in whole thousands (1,000,000)")
+    parser.add_argument("--stored-mb", type=int, default=300, metavar="MB", help="the size of the store for bytes-written (300)")
     parser.add_argument("--follower", action="store_true", help="import or watch through a follower, the slow one if there is one")
     parser.add_argument("--users", action="store_true", help="import or watch with users enabled, as root")
     parser.add_argument("--one-connection", action="store_true", help="import or watch on a connection that also carries renewals")
     options = grpc.options = parser.parse_args()
     if any(type(value) is int and value < 1 for value in vars(options).values()):
-        parser.error("--rounds, --limit, --value-kib, --writers and --streams must be at least 1")
+        parser.error("--rounds, --limit, --value-kib, --writers, --streams, --keys and --stored-mb must be at least 1")
     if not (chosen := list(filter(re.compile(options.only).search, SCENARIOS))):
         parser.error(f"--only must match one of {', '.join(SCENARIOS)}")
     new_namespace()

@@ -18,6 +18,7 @@ internal sealed class AppliedState
 {
     private readonly StoreMachine _store = new();
     private volatile MemberTable _members;
+    private CommandResult? _longResult;
 
     public AppliedState(NodeSnapshot snapshot)
     {
@@ -39,26 +40,45 @@ internal sealed class AppliedState
     /// <summary>The last applied entry.</summary>
     public LogPosition Last { get; private set; }
 
+    /// <summary>An entry that visits more keys becomes a <see cref="LongEntry"/>. Without a value, none does.</summary>
+    public int? MaxCost { private get; set; }
+
+    /// <summary>The entry after <see cref="Last"/>, if it is being applied outside the loop. The state does not change meanwhile.</summary>
+    public LongEntry? LongEntry { get; private set; }
+
+    /// <summary>Whether the next entry must wait for the thread of a <see cref="LongEntry"/>.</summary>
+    public bool IsBusy => LongEntry is not null && _longResult is null;
+
     /// <summary>Returns the whole state for a snapshot.</summary>
     public NodeSnapshot Capture() => new(Last, Members.ToBytes(), Root);
 
     /// <inheritdoc cref="StoreMachine.Sweep"/>
-    public bool Sweep(int steps) => _store.Sweep(steps);
+    public bool Sweep(int steps)
+    {
+        Invariant.Holds(LongEntry is null);
+        return _store.Sweep(steps);
+    }
 
-    /// <summary>Applies the next entry. Returns null if nobody can be waiting for it.</summary>
+    /// <summary>
+    /// Applies the next entry. Returns null if nobody can be waiting for it. If it has become a <see cref="LongEntry"/>, nothing
+    /// is applied yet: call this method again after <see cref="Executed"/>.
+    /// </summary>
     public AppliedCommand? Apply(in Entry entry)
     {
-        Invariant.Holds(entry.Index == Last.Index.Next);
+        Invariant.Holds(entry.Index == Last.Index.Next && !IsBusy);
         AppliedCommand? applied = null;
         if (entry.Kind == EntryKind.Command) applied = ApplyEnvelope(entry);
         else if (entry.Kind == EntryKind.Configuration) ApplyConfiguration(entry);
-        Last = entry.Position;
+        if (!IsBusy) Last = entry.Position;
         return applied;
     }
+
+    public void Executed(CommandResult result) => _longResult = result;
 
     /// <summary>Replaces the whole state by a snapshot.</summary>
     public void Restore(NodeSnapshot snapshot)
     {
+        Invariant.Holds(LongEntry is null);
         Watchers.Wake(Root);
         Take(snapshot);
         Watchers.Wake(Root);
@@ -79,7 +99,7 @@ internal sealed class AppliedState
     private void ApplyConfiguration(in Entry entry) =>
         _members = _members.With(ConfigurationCodec.TryRead(entry.Data) ?? throw Unreadable(entry, "it is not a configuration"));
 
-    private AppliedCommand ApplyEnvelope(in Entry entry)
+    private AppliedCommand? ApplyEnvelope(in Entry entry)
     {
         if (!Envelope.TryOpen(entry.Data, out Envelope envelope)) throw Unreadable(entry, "it has no envelope");
 
@@ -90,8 +110,8 @@ internal sealed class AppliedState
                 Command requested = command is CallerCommand called ? called.Command : command;
                 // Wake the watchers before the changes can be forgotten.
                 if (requested is CompactCommand) Watchers.Wake(Root);
-                CommandResult result = _store.Stage(command, isFromLeader: envelope.Number == Envelope.NoResponse);
-                return new AppliedCommand(envelope.Origin, envelope.Number, requested, result);
+                CommandResult? result = Stage(command, requested, isFromLeader: envelope.Number == Envelope.NoResponse);
+                return result is null ? null : new AppliedCommand(envelope.Origin, envelope.Number, requested, result);
             case EnvelopeKind.MemberAttributes:
                 var from = new ByteReader(envelope.Content);
                 MemberAttributes? attributes = MemberAttributes.TryRead(ref from, out NodeId member);
@@ -101,6 +121,25 @@ internal sealed class AppliedState
             default:
                 throw Unreadable(entry, $"its kind {envelope.Kind} is unknown");
         }
+    }
+
+    /// <summary>Returns null if the command has become a <see cref="LongEntry"/>.</summary>
+    private CommandResult? Stage(Command command, Command requested, bool isFromLeader)
+    {
+        if (_longResult is { } result)
+        {
+            (LongEntry, _longResult) = (null, null);
+            _store.Executed();
+            _store.Publish();
+            return result;
+        }
+
+        // The published root lacks only the short entries of this batch, whose keys are too few to matter.
+        bool isLong = MaxCost is { } max && PublishedRoot.ApplyCost(requested, max) > max;
+        if (!isLong) return _store.Stage(command, isFromLeader);
+        _store.Publish();
+        LongEntry = new LongEntry(_store, command, isFromLeader);
+        return null;
     }
 
     /// <summary>

@@ -4,8 +4,8 @@ using Tenure.Store;
 namespace Tenure.Node.Loop;
 
 /// <summary>
-/// The committed entries that are not applied yet. Usually a batch applies all of them. While any remain, the loop takes only
-/// urgent events, which bring no entries, so the queue stays within the limits of the log.
+/// The committed entries that are not applied yet. Usually a batch applies all of them. Otherwise the loop takes only urgent
+/// events, which bring no entries, and beside a <see cref="LongEntry"/> it takes entries only until the log is full.
 /// </summary>
 internal sealed class ApplyQueue
 {
@@ -13,21 +13,37 @@ internal sealed class ApplyQueue
 
     /// <summary>The last entry that grants or revokes each lease, as far as the entries have been examined.</summary>
     private readonly Dictionary<LeaseId, LogIndex> _leases = [];
+
+    /// <summary>The keys that the examined entries may delete, or attach to a lease. Some of these entries may be applied.</summary>
+    private KeyRangeSet? _endangered;
     private LogIndex _lastRuleChange;
     private LogIndex _examined;
     private LogIndex _last;
 
+    /// <summary>When this entry is applied, the findings are dropped. So they stay few, also if the queue is never empty.</summary>
+    private LogIndex _keptThrough;
+
     public bool IsEmpty => _entries.Count == 0;
+
+    /// <summary>The next entry. It stays here until it is applied, so that nothing overtakes it unexamined.</summary>
+    public Entry First => _entries.Peek();
 
     public void Add(List<Entry> committed)
     {
         if (committed.Count == 0) return;
-        if (IsEmpty) _leases.Clear();
         foreach (Entry entry in committed) _entries.Enqueue(entry);
         _last = committed[^1].Index;
     }
 
-    public bool TryTake(out Entry entry) => _entries.TryDequeue(out entry);
+    public void RemoveFirst()
+    {
+        LogIndex applied = _entries.Dequeue().Index;
+        if (applied < _keptThrough) return;
+        _leases.Clear();
+        _endangered = null;
+        _examined = applied;
+        _keptThrough = _last;
+    }
 
     /// <summary>A snapshot contains all entries.</summary>
     public void Clear() => _entries.Clear();
@@ -45,9 +61,12 @@ internal sealed class ApplyQueue
         return Contains(_leases.GetValueOrDefault(lease));
     }
 
+    /// <summary>Whether a key that exists in the applied state may be gone after these entries.</summary>
+    public bool MayDelete(KeyValue present) => GrantsOrRevokes(present.Lease) || _endangered?.Contains(present.Key) == true;
+
     private bool Contains(LogIndex index) => _entries.TryPeek(out Entry first) && index >= first.Index;
 
-    /// <summary>Reads each entry at most once, and only if something wants to overtake it.</summary>
+    /// <summary>Reads each entry at most twice, and only if something wants to overtake it.</summary>
     private void Examine()
     {
         if (_examined == _last) return;
@@ -57,9 +76,26 @@ internal sealed class ApplyQueue
             if (command is LeaseGrantCommand grant) _leases[grant.Lease] = entry.Index;
             if (command is LeaseRevokeCommand revoke) _leases[revoke.Lease] = entry.Index;
             if (command is AccessCommand || entry.Kind == EntryKind.Configuration) _lastRuleChange = entry.Index;
+            if (command is Operation operation) NoteKeys(operation);
         }
 
         _examined = _last;
+    }
+
+    private void NoteKeys(Operation operation)
+    {
+        switch (operation)
+        {
+            case DeleteRangeCommand delete:
+                (_endangered ??= new()).Add(delete.Range);
+                break;
+            case PutCommand put when put.Lease != LeaseId.None:
+                (_endangered ??= new()).Add(KeyRange.Single(put.Key));
+                break;
+            case TransactionCommand transaction:
+                foreach (Operation part in transaction.Success.Concat(transaction.Failure)) NoteKeys(part);
+                break;
+        }
     }
 
     private static Command? CommandOf(Entry entry)

@@ -9,7 +9,7 @@ namespace Tenure.Node.Loop;
 internal sealed class DefragmentHandler(SnapshotHandler snapshots)
 {
     /// <summary>The versions that one batch visits, which takes about a millisecond.</summary>
-    private const int StepsInBatch = 512;
+    public const int StepsInBatch = 512;
 
     private readonly List<ClientDefragment> _open = [];
 
@@ -20,9 +20,15 @@ internal sealed class DefragmentHandler(SnapshotHandler snapshots)
 
     public void Advance(AppliedState applied, MonotonicTime now)
     {
-        bool isMore = applied.Sweep(StepsInBatch);
-        NextDeadline = isMore ? now : MonotonicTime.Never;
-        if (isMore) return;
+        // The end of a long entry causes the next batch.
+        NextDeadline = MonotonicTime.Never;
+        if (applied.LongEntry is not null) return;
+        if (applied.Sweep(StepsInBatch))
+        {
+            NextDeadline = now;
+            return;
+        }
+
         foreach (ClientDefragment request in _open)
         {
             if (request.IsInMemoryOnly) request.Succeed(true);

@@ -208,15 +208,18 @@ internal sealed class LeaseHandler(
         if (Grantor.IsActive && query.Kind == LeaseQuestionKind.KeepAlive && IsAllowed(query)) Grantor.RenewalArrived(query.Lease);
     }
 
-    /// <summary>Responds to a renewal that the entries which are not applied yet cannot affect.</summary>
+    /// <summary>Responds to a renewal, or to the check of its key, if the entries that are not applied yet cannot affect it.</summary>
     private bool TryRespondEarly(PendingResponse pending, MonotonicTime now)
     {
         LeaseQuery query = pending.Frame.Query;
-        if (!Grantor.IsActive || query.Kind != LeaseQuestionKind.KeepAlive) return false;
+        if (!Grantor.IsActive || query.Kind == LeaseQuestionKind.TimeToLive) return false;
         if (unapplied.ChangesRules() || unapplied.GrantsOrRevokes(query.Lease) || !IsAllowed(query)) return false;
+        if (query.Kind == LeaseQuestionKind.KeyExists && !WillStay(query.Key)) return false;
         Respond(pending, now);
         return true;
     }
+
+    private bool WillStay(Bytes key) => applied.Root.Find(key) is { } present && !unapplied.MayDelete(present);
 
     private void Respond(PendingResponse pending, MonotonicTime now)
     {

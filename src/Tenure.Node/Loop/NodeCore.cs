@@ -46,6 +46,9 @@ internal sealed class NodeCore
     private MonotonicTime _handlersDue = MonotonicTime.Never;
     private MonotonicTime _settledAt;
 
+    /// <summary>When the present <see cref="LongEntry"/> began, or this member's leadership if that is later.</summary>
+    private MonotonicTime _longEntrySince;
+
     /// <summary>Whether the present batch has used its time for applying entries.</summary>
     private bool _isBatchOver;
 
@@ -72,7 +75,7 @@ internal sealed class NodeCore
         _options = options;
         _lastRecovered = recovered.Next.Previous;
         _proposals = new ProposalHandler(maxProposalBytes, Outbox.Incidents.Add);
-        _applied = new AppliedState(snapshot);
+        _applied = new AppliedState(snapshot) { MaxCost = LongEntry.MinCost };
         var start = new LogBase(snapshot.Last, Members.Configuration);
         _raft = new RaftNode(options, recovered.State, start, recovered.Entries, seed, now);
         _reads = new ReadHandler(new SplitMix64(seed).Next());
@@ -82,14 +85,14 @@ internal sealed class NodeCore
         _transfers = new TransferHandler(_raft, _effects, new LiveVoterCheck(_raft, _effects, Outbox), Outbox, options.ElectionTimeoutMax);
         _disk = new DiskMonitor(_raft, options.ElectionTimeoutMax, now);
         _lag = new LagMonitor(_raft, Outbox);
-        _snapshots = new SnapshotHandler(policy, snapshot.Last.Index, Outbox, timeout: options.ElectionTimeoutMax);
+        _snapshots = new SnapshotHandler(policy, _raft, _applied, Outbox, timeout: options.ElectionTimeoutMax);
         _router = new ProposalRouter(_raft, _effects, _proposals, _snapshots, Outbox, maxProposalBytes);
         _defragments = new DefragmentHandler(_snapshots);
         _integrity = new IntegrityChecks(hashChecks ?? HashCheckOptions.Off, options, _raft, _applied, _reads, Outbox, now);
         if (options.Tuning is { } tuning) _timeouts = new TimeoutHandler(_raft, options, tuning, Outbox, now);
         Outbox.Peers = _raft.Peers;
         // The protocol may send this snapshot at once. Tasks are done in order, so its file exists before it is read.
-        if (!storage.IsSnapshotSaved) _snapshots.Save(_applied);
+        if (!storage.IsSnapshotSaved) _snapshots.Save();
     }
 
     public Outbox Outbox { get; } = new();
@@ -106,8 +109,11 @@ internal sealed class NodeCore
     /// </summary>
     public Func<bool> IsBatchOver { private get; init; } = () => false;
 
-    /// <summary>Whether committed entries wait for the next batch. That batch should get only urgent events.</summary>
-    public bool IsApplying => !_unapplied.IsEmpty;
+    /// <inheritdoc cref="AppliedState.MaxCost"/>
+    public int MaxCost { init => _applied.MaxCost = value; }
+
+    /// <summary>Whether the next batch can go on applying committed entries. That batch should get only urgent events.</summary>
+    public bool IsApplying => !_unapplied.IsEmpty && !_applied.IsBusy;
 
     /// <summary>Changes of the role, the term or the leader since the driver last cleared this list.</summary>
     public List<RoleChange> RoleChanges { get; } = [];
@@ -156,6 +162,9 @@ internal sealed class NodeCore
     public bool WasCurrent => _reads.WasCurrent;
 
     private bool IsLeader => _raft.Role == Role.Leader;
+
+    /// <summary>A leader that applies nothing lets no lease expire, and knows no new one.</summary>
+    private bool LeadsWithoutApplying => IsLeader && _settledAt - _longEntrySince >= _applied.LongEntry?.Timeout;
 
     public NodeStatus ToStatus(ulong clusterId, long logBytes) => new(clusterId, Id, Role, Term, Leader, Commit, Applied, logBytes)
     {
@@ -219,9 +228,12 @@ internal sealed class NodeCore
             case WatchRemoved removed:
                 _applied.Watchers.Remove(removed.Range, removed.Watcher);
                 break;
+            case LongEntryExecuted executed:
+                _applied.Executed(executed.Result);
+                break;
             case SnapshotResult result:
                 _disk.SnapshotTaskEnded();
-                _snapshots.Handle(result, _raft);
+                _snapshots.Handle(result);
                 break;
             default:
                 throw new InvariantException($"{happened.GetType().Name} is not an event of a node.");
@@ -270,7 +282,7 @@ internal sealed class NodeCore
         _timeouts?.Tune(now);
         if (_raft.NextDeadline <= now) _raft.Tick(now, _effects);
         if (_handlersDue <= now) ExpireOverdue(now);
-        if (_snapshots.NextDeadline <= now) _snapshots.ExpireOverdue(_raft, now);
+        if (_snapshots.NextDeadline <= now) _snapshots.ExpireOverdue(now);
         CheckDisk(now);
         _membership.Advance(now);
         do
@@ -282,7 +294,7 @@ internal sealed class NodeCore
         while (CarryOut(now));
         _membership.Applied(Applied, Members);
         _defragments.Advance(_applied, now);
-        _snapshots.TakeIfDue(_applied);
+        _snapshots.TakeIfDue();
         _integrity.Advance(now);
         _lag.Advance(Applied, now);
         _timeouts?.Announce(now);
@@ -311,8 +323,8 @@ internal sealed class NodeCore
     /// <summary>Applies the consequences of a stalled disk.</summary>
     private void CheckDisk(MonotonicTime now)
     {
-        _disk.Advance(now, blocksWrites: IsLeader && !_snapshots.HasRoomForProposals(_raft));
-        _transfers.HandOverIf(_disk.MustHandOver, now);
+        _disk.Advance(now, blocksWrites: IsLeader && !_snapshots.HasRoomForProposals);
+        _transfers.HandOverIf(_disk.MustHandOver || LeadsWithoutApplying, now);
         if (_disk.IsSnapshotOverdue) _snapshots.FailAll(NodeFailure.TimedOut);
         if (!_disk.IsLeftBehind) return;
         _proposals.RefuseUnsent();
@@ -344,7 +356,7 @@ internal sealed class NodeCore
                 _leases.HandleResponse(response);
                 break;
             case SnapshotPartFrame part:
-                _snapshots.Receive(from, part, _applied);
+                _snapshots.Receive(from, part);
                 break;
             case SnapshotPartResponseFrame response:
                 _snapshots.Receive(from, response, now);
@@ -368,8 +380,8 @@ internal sealed class NodeCore
         message.From == from
         && message.To == _raft.Id
         && !(message is TimeoutNow && _disk.IsStalled)
-        && !(message is AppendRequest { Entries.Length: > 0 } && _snapshots.IsLogFull(_raft))
-        && (message is not InstallSnapshot install || _snapshots.TryAdmit(install.Snapshot.Last, _applied));
+        && !(message is AppendRequest { Entries.Length: > 0 } && _snapshots.IsLogFull)
+        && (message is not InstallSnapshot install || _snapshots.TryAdmit(install.Snapshot.Last));
 
     /// <summary>
     /// Handles requests and frames whose time is over. This has its own schedule, because the protocol has no deadline
@@ -441,6 +453,7 @@ internal sealed class NodeCore
         RoleChanges.Add(change);
         _timeouts?.Became(change);
         if (change.Role != Role.Leader) _snapshots.StopSending();
+        _longEntrySince = now;
         _reads.Release();
         _proposals.RestartQueues();
         _leases.Became(change);
@@ -461,22 +474,36 @@ internal sealed class NodeCore
     private void Apply(MonotonicTime now)
     {
         if (!IsApplying || _isBatchOver) return;
-        while (!_isBatchOver && _unapplied.TryTake(out Entry entry))
+        while (IsApplying && !_isBatchOver)
         {
-            _proposals.EntryApplied(entry.Term);
-            if (_applied.Apply(entry) is { } command) NoteApplied(command, now);
-            _leases.Applied(entry, now);
-            _snapshots.Applied(entry);
-            _integrity.Applied();
             // Before the restart, the sweep had time between these entries. Without it they may not fit into memory.
-            if (entry.Index <= _lastRecovered) _applied.Sweep(int.MaxValue);
-            else _isBatchOver = IsBatchOver();
+            bool sweepsFirst = Applied <= _lastRecovered && _applied.LongEntry is null;
+            if (!sweepsFirst || !_applied.Sweep(DefragmentHandler.StepsInBatch)) Apply(_unapplied.First, now);
+            _isBatchOver = IsBatchOver();
         }
 
         // The whole batch shares one root. It is published first, because a client may read its write as soon as it has the response.
         StoreRoot root = _applied.Root;
         _proposals.Respond(_raft.SyncTime, now);
         _applied.Watchers.Wake(root);
+    }
+
+    private void Apply(in Entry entry, MonotonicTime now)
+    {
+        AppliedCommand? command = _applied.Apply(entry);
+        if (_applied.IsBusy)
+        {
+            Outbox.LongEntry = _applied.LongEntry;
+            _longEntrySince = now;
+            return;
+        }
+
+        _unapplied.RemoveFirst();
+        _proposals.EntryApplied(entry.Term);
+        if (command is not null) NoteApplied(command.Value, now);
+        _leases.Applied(entry, now);
+        _snapshots.Applied(entry);
+        _integrity.Applied();
     }
 
     private void NoteApplied(AppliedCommand applied, MonotonicTime now)

@@ -12,7 +12,8 @@ namespace Tenure.Node.Loop;
 internal abstract record NodeEvent
 {
     /// <summary>Whether the event overtakes the others in the <see cref="NodeInbox"/>. It must be quick to handle.</summary>
-    public bool IsUrgent => this is FrameReceived { Frame.IsUrgent: true } or ClientLeaseQuestion or ClientLeadership or SnapshotResult;
+    public bool IsUrgent =>
+        this is FrameReceived { Frame.IsUrgent: true } or ClientLeaseQuestion or ClientLeadership or SnapshotResult or LongEntryExecuted;
 }
 
 /// <summary>A frame from another member has arrived.</summary>
@@ -26,6 +27,9 @@ internal sealed record PeerDied(NodeId Peer) : NodeEvent;
 internal sealed record WatchAdded(KeyRange Range, IWatcher Watcher, bool SeesPast = false) : NodeEvent;
 
 internal sealed record WatchRemoved(KeyRange Range, IWatcher Watcher) : NodeEvent;
+
+/// <summary>The result of a <see cref="LongEntry"/>.</summary>
+internal sealed record LongEntryExecuted(CommandResult Result) : NodeEvent;
 
 /// <summary>The result of a <see cref="SnapshotTask"/>.</summary>
 internal abstract record SnapshotResult : NodeEvent;

@@ -315,6 +315,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
         foreach (Write write in Core.Outbox.Writes) _log.Append(write);
         if (Core.Outbox.FirstNeeded is { } first) _log.ReleaseBefore(first);
         foreach (SnapshotTask task in Core.Outbox.SnapshotTasks) _snapshots.Add(task);
+        if (Core.Outbox.LongEntry is { } entry) new Thread(() => Execute(entry)) { Name = "tenure apply", IsBackground = true }.Start();
         if (Core.Outbox.Peers is { } peers) _network?.ConnectTo(PeerAddress.Others(peers, _self));
         if (Core.Outbox.Restored is { } snapshot) LogMessages.Restored(_logger, snapshot);
         foreach (TransactionCommand refused in Core.Outbox.RefusedTransactions) TransactionRefused?.Invoke(refused);
@@ -326,6 +327,22 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
         Core.RoleChanges.Clear();
         Publish(CurrentStatus(), isOtherRole);
         if (Core.IsRemoved) StopRemoved();
+    }
+
+    /// <summary>Nothing waits for this thread at a stop, because it only computes.</summary>
+    private void Execute(LongEntry entry)
+    {
+        try
+        {
+            MonotonicTime began = Now();
+            NodeEvent executed = entry.Execute();
+            Observer.Applied(Now() - began);
+            Post(executed);
+        }
+        catch (Exception exception)
+        {
+            Fail(exception);
+        }
     }
 
     private void Publish(NodeStatus status, bool isOtherRole)

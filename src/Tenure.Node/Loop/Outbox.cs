@@ -29,6 +29,9 @@ internal sealed class Outbox
     /// <summary>Work on snapshots, to be done one after another outside the loop. The results go back to the core.</summary>
     public List<SnapshotTask> SnapshotTasks { get; } = [];
 
+    /// <summary>An entry to execute outside the loop, or null. Its result goes back to the core.</summary>
+    public LongEntry? LongEntry { get; set; }
+
     /// <summary>The members to connect to, if they have changed. Frames to other members are dropped.</summary>
     public IReadOnlyList<ClusterMember>? Peers { get; set; }
 
@@ -79,6 +82,7 @@ internal sealed class Outbox
         RefusedTransactions.Clear();
         Integrity.Clear();
         Incidents.Clear();
+        LongEntry = null;
         Peers = null;
         Restored = null;
         FirstNeeded = null;

@@ -24,7 +24,7 @@ internal sealed class ProposalRouter(
 
     public void HandOver(MonotonicTime now)
     {
-        if (IsLeader && !snapshots.HasRoomForProposals(raft)) return;
+        if (IsLeader && !snapshots.HasRoomForProposals) return;
         // Until the previous entries are durable here or committed, new ones would only wait for the disks. So they
         // collect, and then share one message to each follower (ADR 40). They do not wait for later entries, because
         // the revocations of leases may follow each other without a pause.

@@ -9,16 +9,21 @@ namespace Tenure.Node.Loop;
 /// Decides when this member takes a snapshot, which entries the log may then remove, and which members get the
 /// snapshot. The work itself is done outside the loop.
 /// </summary>
-internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Outbox outbox, TimeSpan timeout)
+internal sealed class SnapshotHandler(SnapshotPolicy policy, RaftNode raft, AppliedState applied, Outbox outbox, TimeSpan timeout)
 {
     private readonly SnapshotSending _sending = new(outbox, timeout);
     private readonly SnapshotReceiving _receiving = new(outbox);
 
     /// <summary>The snapshot that is being written; null if there is none.</summary>
     private LogBase? _saving;
-    private LogIndex _newest = newest;
+    private LogIndex _newest = applied.Last.Index;
     private long _bytesSince;
-    private bool _isDamaged;
+
+    /// <summary>The part of <see cref="_bytesSince"/> that was applied since entries last left the memory.</summary>
+    private long _bytesInMemory;
+
+    /// <summary>Whether a follower needs a snapshot, and the newest one is damaged or ends before the log in memory.</summary>
+    private bool _isNeeded;
 
     /// <summary>Who waits for a snapshot of the present state, and who for the one that is being written.</summary>
     private readonly List<ClientDefragment> _defragmentRequests = [];
@@ -26,45 +31,54 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
 
     public MonotonicTime NextDeadline => _sending.NextDeadline;
 
-    public void Applied(in Entry entry) => _bytesSince += entry.MemoryBytes;
-
     /// <summary>
-    /// Whether new entries must wait until the snapshot that is being written lets the log drop old ones. Without such a
-    /// snapshot they never wait, because it may take a new entry to commit the old ones.
+    /// Whether new entries must wait until the end of a snapshot or of a long entry lets the log drop old ones. Otherwise they
+    /// never wait, because it may take a new entry to commit the old ones.
     /// </summary>
-    public bool IsLogFull(RaftNode raft) => _saving is not null && raft.LogBytes >= policy.MaxLogBytes;
+    public bool IsLogFull => (_saving is not null || applied.IsBusy) && raft.LogBytes >= policy.MaxLogBytes;
 
     /// <summary>Whether a leader may append proposals.</summary>
-    public bool HasRoomForProposals(RaftNode raft) => raft.PendingBytes < policy.MaxPendingBytes && !IsLogFull(raft);
+    public bool HasRoomForProposals => raft.PendingBytes < policy.MaxPendingBytes && !IsLogFull;
 
-    /// <summary>Takes a snapshot if the log has grown enough since the last one.</summary>
-    public void TakeIfDue(AppliedState applied)
+    private LogBase AppliedBase => new(applied.Last, applied.Members.Configuration);
+
+    public void Applied(in Entry entry)
     {
-        _receiving.Applied(applied.Last.Index);
-        bool isDue = _defragmentRequests.Count > 0
-            || _isDamaged
-            || applied.Last.Index.Value - _newest.Value >= policy.Entries
-            || _bytesSince >= policy.Bytes;
-        if (!isDue || _saving is not null) return;
-        _served.AddRange(_defragmentRequests);
-        _defragmentRequests.Clear();
-        Save(applied);
+        _bytesSince += entry.MemoryBytes;
+        _bytesInMemory += entry.MemoryBytes;
     }
 
-    public void Save(AppliedState applied)
+    /// <summary>Takes a snapshot if the log has grown enough since the last one. Until then, only the disk keeps all of the log.</summary>
+    public void TakeIfDue()
     {
-        _saving = new LogBase(applied.Last, applied.Members.Configuration);
-        _bytesSince = 0;
-        _isDamaged = false;
+        _receiving.Applied(applied.Last.Index);
+        if (_saving is not null) return;
+        ulong entries = applied.Last.Index.Value - _newest.Value;
+        if (_defragmentRequests.Count > 0 || _isNeeded || policy.IsDue(entries, _bytesSince, applied.Root.Size))
+        {
+            Save();
+        }
+        else if (_bytesInMemory >= policy.Bytes)
+        {
+            _bytesInMemory = 0;
+            Compact(AppliedBase);
+        }
+    }
+
+    public void Save()
+    {
+        _served.AddRange(_defragmentRequests);
+        _defragmentRequests.Clear();
+        _saving = AppliedBase;
+        (_bytesSince, _bytesInMemory, _isNeeded) = (0, 0, false);
         outbox.SnapshotTasks.Add(new SaveSnapshot(applied.Capture(), KeepFrom: Needed(applied.Last.Index)));
     }
 
     /// <summary>
-    /// The snapshot is durable, so now the log may remove entries. It keeps the entries after a snapshot that is being
-    /// sent, because the receiver needs them next. If they are too many, the transfer starts again with this snapshot. If
-    /// a newer snapshot had arrived from another member, this one was not written, and cannot be sent.
+    /// The snapshot is durable, so now the log on the disk may remove entries. If a newer snapshot had arrived from another
+    /// member, this one was not written, and cannot be sent.
     /// </summary>
-    private void Saved(SnapshotSaved happened, RaftNode raft)
+    private void Saved(SnapshotSaved happened)
     {
         LogBase saved = _saving!;
         _saving = null;
@@ -73,13 +87,22 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
         if (!happened.IsWritten) return;
 
         _newest = LogIndex.Larger(_newest, saved.Last.Index);
-        LogIndex last = saved.Last.Index;
+        outbox.FirstNeeded = Compact(saved).Next;
+    }
+
+    /// <summary>
+    /// Removes applied entries from the memory, and returns the last of them. It keeps the entries after a snapshot that is
+    /// being sent, because the receiver needs them next. If they are too many, the transfer starts again with a newer one.
+    /// </summary>
+    private LogIndex Compact(LogBase state)
+    {
+        LogIndex last = state.Last.Index;
         long later = raft.BytesAfter(last);
         _sending.StopBefore(LogIndex.Smaller(last, raft.LowestWithin(later + policy.MaxCatchUpBytes)));
         LogIndex byCount = new(last.Value - Math.Min(last.Value, policy.KeptEntries));
         LogIndex through = Needed(LogIndex.Smaller(last, LogIndex.Larger(byCount, raft.LowestWithin(later + policy.KeptBytes))));
-        raft.Compact(saved, through);
-        outbox.FirstNeeded = through.Next;
+        raft.Compact(state, through);
+        return through;
     }
 
     /// <summary>Takes a snapshot soon, and responds when it is durable.</summary>
@@ -92,19 +115,26 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
         _served.Clear();
     }
 
-    /// <summary>Starts to send a snapshot. The protocol's message waits until the snapshot is durable at its receiver.</summary>
-    public void Send(InstallSnapshot message, MonotonicTime now) => _sending.Begin(message, now);
+    /// <summary>
+    /// Starts to send a snapshot. The protocol's message waits until the snapshot is durable at its receiver. If the entries
+    /// have left the memory without a snapshot, one is written for a follower that responds, and the protocol asks again.
+    /// </summary>
+    public void Send(InstallSnapshot message, MonotonicTime now)
+    {
+        if (message.Snapshot.Last.Index <= _newest || _sending.IsSendingTo(message.To)) _sending.Begin(message, now);
+        else _isNeeded |= _saving is null && !raft.IsSilent(message.To, now);
+    }
 
-    public void Receive(NodeId from, SnapshotPartFrame part, AppliedState applied) => _receiving.Receive(from, part, applied.Last.Index);
+    public void Receive(NodeId from, SnapshotPartFrame part) => _receiving.Receive(from, part, applied.Last.Index);
 
     public void Receive(NodeId from, SnapshotPartResponseFrame response, MonotonicTime now) => _sending.HandleResponse(from, response, now);
 
-    public void Handle(SnapshotResult result, RaftNode raft)
+    public void Handle(SnapshotResult result)
     {
         switch (result)
         {
             case SnapshotSaved saved:
-                Saved(saved, raft);
+                Saved(saved);
                 break;
             case SnapshotPartRead read:
                 _sending.Read(read, raft.Round);
@@ -114,22 +144,23 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
                 break;
             case SnapshotChecked check:
                 _sending.Checked(check);
-                _isDamaged |= check.Fault is not null;
+                _isNeeded |= check.Fault is not null;
                 break;
         }
     }
 
     /// <summary>
-    /// Whether the protocol may get the message about a snapshot. The snapshot must be durable here, or not needed.
+    /// Whether the protocol may get the message about a snapshot. The snapshot must be durable here, or not needed. It cannot
+    /// replace the store while a long entry changes that, so the leader then has to repeat the message.
     /// </summary>
-    public bool TryAdmit(LogPosition snapshot, AppliedState applied) => _receiving.TryAdmit(snapshot, applied.Last.Index);
+    public bool TryAdmit(LogPosition snapshot) => applied.LongEntry is null && _receiving.TryAdmit(snapshot, applied.Last.Index);
 
     /// <summary>Returns the content of the snapshot that the protocol installs now.</summary>
     public NodeSnapshot Take(LogBase installed)
     {
         NodeSnapshot snapshot = _receiving.Admitted(installed.Last);
         _newest = LogIndex.Larger(_newest, snapshot.Last.Index);
-        _bytesSince = 0;
+        (_bytesSince, _bytesInMemory) = (0, 0);
         outbox.FirstNeeded = snapshot.Last.Index.Next;
         return snapshot;
     }
@@ -143,7 +174,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
         _sending.Accepted(message.From, accepted.Match);
     }
 
-    public void ExpireOverdue(RaftNode raft, MonotonicTime now) => _sending.ExpireOverdue(raft, now);
+    public void ExpireOverdue(MonotonicTime now) => _sending.ExpireOverdue(raft, now);
 
     /// <summary>Stops sending snapshots, because this member no longer leads.</summary>
     public void StopSending() => _sending.Stop();

@@ -35,6 +35,8 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
     /// </summary>
     public LogIndex? Oldest => _streams.Count == 0 ? null : _streams.Values.Min(stream => stream.Snapshot.Index);
 
+    public bool IsSendingTo(NodeId follower) => _streams.ContainsKey(follower);
+
     /// <summary>
     /// The protocol wants to send a snapshot to a follower. If that is already happening, no part is repeated.
     /// </summary>

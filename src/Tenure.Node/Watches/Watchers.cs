@@ -5,6 +5,9 @@ namespace Tenure.Node.Watches;
 /// <summary>The watchers of this member, and how far each of them was woken.</summary>
 internal sealed class Watchers(Revision wokenThrough)
 {
+    /// <summary>Finding the watchers of so many changes takes about 10 ms.</summary>
+    public const int MaxChangesExamined = 32_768;
+
     /// <summary>Each filter has its own index, so a change costs nothing for the watchers that do not want its kind.</summary>
     private readonly Dictionary<ChangeKinds, WatchIndex<IWatcher>> _indexes =
         Enum.GetValues<ChangeKinds>().ToDictionary(kinds => kinds, _ => new WatchIndex<IWatcher>());
@@ -42,8 +45,8 @@ internal sealed class Watchers(Revision wokenThrough)
     }
 
     /// <summary>
-    /// Wakes all watchers of keys that have changed since the last call. If the root has forgotten some of the changes,
-    /// all watchers are woken.
+    /// Wakes all watchers of keys that have changed since the last call. If the root has forgotten some of the changes, or if
+    /// they far outnumber the watchers, all watchers are woken, and look for themselves outside the loop.
     /// </summary>
     public void Wake(StoreRoot root)
     {
@@ -51,7 +54,7 @@ internal sealed class Watchers(Revision wokenThrough)
         var wakeUp = new WakeUp(WokenThrough.Next, root);
         foreach ((ChangeKinds kinds, WatchIndex<IWatcher> index) in _indexes)
         {
-            if (wakeUp.IsGap) index.CollectAll(_concerned);
+            if (wakeUp.IsGap || root.HasMoreChanges(wakeUp.Since, MaxChangesExamined + index.Count)) index.CollectAll(_concerned);
             else if (index.Count > 0) index.Collect(root.AllChanges(wakeUp.Since), _concerned, kinds);
         }
 

@@ -77,6 +77,9 @@ internal sealed class NodeMachine
 
     public WorkTimes Work { get; set; } = WorkTimes.None;
 
+    /// <summary>The witness of the present process, or of the last one.</summary>
+    public NodeWitness? Witness { get; set; }
+
     /// <summary>Whether the machine is a spare one that has never been a member.</summary>
     public bool IsSpare { get; private set; }
 

@@ -59,7 +59,9 @@ internal sealed class NodeProcess
     public NodeProcess(NodeMachine machine, NodeStorage storage)
     {
         (_scheduler, _machine) = (machine.World.Scheduler, machine);
+        machine.Witness?.Recovered(storage.Recovered.Base.Index);
         _witness = new NodeWitness(machine.World, machine.Id, storage.Recovered);
+        machine.Witness = _witness;
         _isTuned = machine.Settings.RaftOptions(machine.Id).Tuning is not null;
         _core = new NodeCore(
             machine.Settings.RaftOptions(machine.Id),
@@ -71,6 +73,7 @@ internal sealed class NodeProcess
             checkpoints: machine.Settings.Checkpoints(machine.World.Seed, machine.Id))
         {
             ChecksReconfiguration = machine.World.ChecksReconfiguration,
+            MaxCost = machine.Settings.MaxCost,
             IsBatchOver = () => (_worked += machine.Work.Entry) >= machine.Work.Batch,
         };
         _log = new SimulatedLog(_scheduler, storage.Log, machine.LogGate, machine.SyncTime, MadeDurable, _ => machine.DiskFailed(this))
@@ -287,11 +290,20 @@ internal sealed class NodeProcess
             _snapshots.Add(task);
         }
 
+        if (_core.Outbox.LongEntry is { } entry) Execute(entry);
         if (_core.Outbox.Peers is not null) _machine.World.PeersChosen(_machine);
         foreach (IntegrityEffect effect in _core.Outbox.Integrity) SimulatedIntegrity.CarryOut(effect, this, _machine);
         foreach (CoreIncident incident in _core.Outbox.Incidents)
             _machine.World.Observations.Publish(new SituationReached($"incident {incident.Kind}"));
         _core.Outbox.Clear();
         _log.Begin();
+    }
+
+    /// <summary>The store changes at once, so that a loop which looks at it too early has the whole time to show that.</summary>
+    private void Execute(LongEntry entry)
+    {
+        NodeEvent executed = entry.Execute();
+        _machine.World.Observations.Publish(new SituationReached("long entry"));
+        _scheduler.After(_machine.Work.LongEntry(), () => Post(executed));
     }
 }

@@ -1,6 +1,7 @@
 using Tenure.Node;
 using Tenure.Node.Integrity;
 using Tenure.Node.Leases;
+using Tenure.Node.Loop;
 using Tenure.Node.Members;
 using Tenure.Node.Snapshots;
 using Tenure.Raft;
@@ -34,6 +35,9 @@ internal sealed record NodeSettings
 
     /// <summary>When a member writes checkpoints of leases, by the run's seed and the member's id.</summary>
     public Func<ulong, NodeId, CheckpointPolicy?> Checkpoints { get; init; } = SimulatedCheckpoints.PolicyOf;
+
+    /// <summary>A simulated store is small, so an entry may count as long with far fewer keys than in production.</summary>
+    public int MaxCost { get; init; } = LongEntry.MinCost;
 
     public SnapshotPolicy Snapshots { get; init; } = SnapshotPolicy.Default;
 

@@ -71,15 +71,22 @@ internal sealed class NodeWitness
         core.RoleChanges.Clear();
         if (core.Commit != _commit) Publish(new CommitAdvanced(_id, _commit = core.Commit));
         if (core.Applied == _applied && !_isSnapshotNew) return;
-        while (_applied < core.Applied)
+        AppliedThrough(core.Applied);
+        ulong content = _applied.Value % HashEvery == 0 || _isSnapshotNew ? core.Root.Hash() : 0;
+        _isSnapshotNew = false;
+        Publish(new StateReached(_id, _applied, core.Root.Revision.Value, content));
+    }
+
+    /// <summary>The member's next life begins after this entry. Its recovery may be the first of all to apply committed entries.</summary>
+    public void Recovered(LogIndex last) => AppliedThrough(LogIndex.Smaller(last, _commit));
+
+    private void AppliedThrough(LogIndex last)
+    {
+        while (_applied < last)
         {
             _applied = _applied.Next;
             Publish(new EntryApplied(_id, _mirror[_applied]));
         }
-
-        ulong content = _applied.Value % HashEvery == 0 || _isSnapshotNew ? core.Root.Hash() : 0;
-        _isSnapshotNew = false;
-        Publish(new StateReached(_id, _applied, core.Root.Revision.Value, content));
     }
 
     private void Publish(Observation observation) => _world.Observations.Publish(observation);

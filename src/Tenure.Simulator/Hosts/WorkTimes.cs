@@ -6,4 +6,7 @@ namespace Tenure.Simulator.Hosts;
 internal sealed record WorkTimes(TimeSpan Entry, TimeSpan Batch)
 {
     public static readonly WorkTimes None = new(TimeSpan.Zero, TimeSpan.MaxValue);
+
+    /// <summary>Returns the time for a long entry, which passes outside the loop.</summary>
+    public Func<TimeSpan> LongEntry { get; init; } = () => TimeSpan.Zero;
 }

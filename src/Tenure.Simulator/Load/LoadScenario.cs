@@ -12,13 +12,18 @@ internal sealed record LoadScenario(LoadKind Kind, NodeSettings Nodes, int Bytes
     /// <summary>As in production, only leases that are seldom renewed get a checkpoint.</summary>
     private static readonly CheckpointPolicy Checkpoints = new(HeldLease.TimeToLive * 0.4, () => null);
 
-    /// <summary>The library counts its key after each renewal. Like any read, that waits for the leader's unapplied entries.</summary>
+    /// <summary>The library counts its key after each renewal. At a leader whose loop is full, that waits for its turn.</summary>
     public bool HasPromptReads => Kind != LoadKind.SlowApplying;
 
     public static LoadScenario Draw(ulong seed)
     {
         RandomStream random = RandomStream.Of(seed, "load");
-        LoadKind kind = seed % 4 == 3 ? LoadKind.Standbys : random.Pick([.. Enum.GetValues<LoadKind>().Except([LoadKind.Standbys])]);
+        LoadKind kind = (seed % 8) switch
+        {
+            2 => LoadKind.LongEntries,
+            3 or 7 => LoadKind.Standbys,
+            _ => random.Pick([.. Enum.GetValues<LoadKind>().Except([LoadKind.Standbys, LoadKind.LongEntries])]),
+        };
         bool hasCheckpoints = random.Chance(300);
         NodeSettings nodes = new()
         {
@@ -27,6 +32,7 @@ internal sealed record LoadScenario(LoadKind Kind, NodeSettings Nodes, int Bytes
             RaftOptions = id => new RaftOptions { Id = id },
             HasUsers = random.Chance(500),
             SegmentBytes = 64 << 10,
+            MaxCost = LongEntryTrial.Keys - 1,
             Snapshots = kind == LoadKind.Snapshot ? SnapshotPolicy.Default with { Entries = TransferTrial.Values } : SnapshotPolicy.Default,
             Checkpoints = (_, _) => hasCheckpoints ? Checkpoints : null,
         };
@@ -56,4 +62,7 @@ internal enum LoadKind
 
     /// <summary>A follower falls far behind, while the leaders of elections resign or fail.</summary>
     Standbys,
+
+    /// <summary>Single entries take seconds to apply.</summary>
+    LongEntries,
 }

@@ -29,6 +29,7 @@ internal static class LoadSimulation
             world.Observations.Publish(new SituationReached($"load {cluster.Scenario.Kind}"));
             if (cluster.Scenario.Kind is LoadKind.Snapshot or LoadKind.LongLog) new TransferTrial(cluster, leader, random).Run();
             else if (cluster.Scenario.Kind == LoadKind.Standbys) new StandbyTrial(cluster, leader, random).Run();
+            else if (cluster.Scenario.Kind == LoadKind.LongEntries) new LongEntryTrial(cluster, random).Run();
             else new ImportTrial(cluster, leader, random).Run();
         }
 

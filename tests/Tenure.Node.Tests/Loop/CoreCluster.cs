@@ -40,6 +40,7 @@ internal sealed class CoreCluster
     private readonly HashSet<(NodeId From, NodeId To)> _guests = [];
     private readonly List<(NodeCore Core, WriteId Write, MonotonicTime Done)> _syncs = [];
     private readonly Dictionary<NodeCore, Write[]> _stuck = [];
+    private readonly Dictionary<NodeCore, NodeEvent> _executed = [];
     private ulong _lastNumber;
 
     public CoreCluster(
@@ -72,6 +73,12 @@ internal sealed class CoreCluster
 
     /// <summary>Members that apply only one entry in each step.</summary>
     public HashSet<NodeId> SlowAppliers { get; } = [];
+
+    /// <summary>Members that do not finish a long entry. It changes their stores at once, as their threads might.</summary>
+    public HashSet<NodeId> StuckAppliers { get; } = [];
+
+    /// <summary>How many snapshots the members have begun.</summary>
+    public int Snapshots { get; private set; }
 
     /// <summary>The bytes per second of each link to a member. Urgent frames are not limited.</summary>
     public Dictionary<NodeId, int> SlowLinks { get; } = [];
@@ -254,7 +261,10 @@ internal sealed class CoreCluster
         LogIndex? firstNeeded = core.Outbox.FirstNeeded;
         IntegrityEffect[] integrity = [.. core.Outbox.Integrity];
         Incidents.AddRange(core.Outbox.Incidents.Select(incident => (core.Id, incident.Kind)));
+        Snapshots += tasks.OfType<SaveSnapshot>().Count();
+        if (core.Outbox.LongEntry is { } entry) _executed.Add(core, entry.Execute());
         core.Outbox.Clear();
+        if (!StuckAppliers.Contains(core.Id) && _executed.Remove(core, out NodeEvent? executed)) core.Handle(executed, Now);
         Integrity.AddRange(integrity.Select(effect => (core.Id, effect)));
         foreach (ComputeHash compute in integrity.OfType<ComputeHash>()) core.Handle(new HashComputed(compute.Root.Hash()), Now);
         core.RoleChanges.Clear();

@@ -21,6 +21,23 @@ public sealed class WatchersTests
         watcher.WakeUps.ShouldBe(2, "once when it is added, and once for its key");
     }
 
+    [Theory]
+    [InlineData(Watchers.MaxChangesExamined, 1)]
+    [InlineData(2 * Watchers.MaxChangesExamined, 2)]
+    public void Very_many_changes_wake_all_watchers_instead_of_being_examined(int changes, int wakeUps)
+    {
+        StoreMachine store = new();
+        Watchers watchers = new(store.Root.Revision);
+        CountingWatcher watcher = new();
+        watchers.Add(KeyRange.Prefix(Bytes.Utf8("quiet")), watcher, store.Root);
+        Operation[] puts = [.. Enumerable.Range(0, changes).Select(i => new PutCommand(Bytes.Utf8($"{i}"), default))];
+
+        store.Apply(new TransactionCommand([], puts, []));
+        watchers.Wake(store.Root);
+
+        watcher.WakeUps.ShouldBe(wakeUps);
+    }
+
     [Fact]
     public void A_watcher_is_woken_only_by_the_kind_of_change_that_it_wants_until_it_is_removed()
     {
