@@ -152,9 +152,12 @@ internal sealed class StoreRoot
     {
         Demand(Rights.RefuseRead(range));
         if (from < CompactRevision) return new ChangesResult(true, [], from);
-        if (range.IsSingleKey) from = ChangeScan.SkipQuiet(_keyspace, from, range.Start);
-        return ChangeScan.Run(new EventSearch(_events, range, kinds), Revision, from, maxEvents);
+        return ChangeScan.Run(new EventSearch(_events, range, kinds), Revision, FirstOfInterest(from, range), maxEvents);
     }
+
+    /// <inheritdoc cref="ChangeScan.Prepare"/>
+    public IEnumerable<bool> PrepareChanges(Revision from, KeyRange range, ChangeKinds kinds) =>
+        from < CompactRevision ? [] : ChangeScan.Prepare(new EventSearch(_events, range, kinds), FirstOfInterest(from, range));
 
     /// <summary>Whether there are more than so many changes from a revision on, of any keys.</summary>
     public bool HasMoreChanges(Revision from, int count) => _events.Count > count && _events[_events.Count - count - 1].ModRevision >= from;
@@ -226,6 +229,9 @@ internal sealed class StoreRoot
     /// Creates a state that continues from this root. Only one of them may write, because successive states share arrays.
     /// </summary>
     public StoreState Thaw() => new(_keyspace, _events, _leases) { Alarms = Alarms, Access = Access, KeysSize = _keysSize };
+
+    private Revision FirstOfInterest(Revision from, KeyRange range) =>
+        range.IsSingleKey ? ChangeScan.SkipQuiet(_keyspace, from, range.Start) : from;
 
     private long CountDeleted(Command command, KeyRangeSet counted) => command switch
     {

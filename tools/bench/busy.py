@@ -160,8 +160,11 @@ class Cluster(contextlib.ExitStack):
         return sum(int(stat[11]) + int(stat[12]) for stat in stats) / os.sysconf("SC_CLK_TCK")
 
     def bytes_written(self):
-        counters = [pathlib.Path(f"/proc/{member.process.pid}/io").read_text() for member in self.members.values()]
-        return sum(int(re.search(r"^write_bytes: (\d+)", text, re.MULTILINE)[1]) for text in counters)
+        """The device's count, with all other programs. The counts of a process include sockets, or whole pages of the cache."""
+        os.sync()
+        device = os.stat(tempfile.gettempdir()).st_dev
+        with open(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat") as counters:
+            return 512 * int(counters.read().split()[6])
 
 
 async def beside_renewals(cluster, clients, interval, load):
@@ -311,9 +314,8 @@ async def remove_keys(cluster, server, by_lease=False, is_watched=False):
 
 async def count_bytes_written(cluster, server, puts=25_000):
     async def settled():
-        """Returns what the members have written to their disks, when that has stopped growing."""
         last = -math.inf
-        while (now := cluster.bytes_written()) - last > 100_000:
+        while (now := cluster.bytes_written()) - last > 1_000_000:
             last = now
             await asyncio.sleep(2.5)
         return now

@@ -35,11 +35,13 @@ internal sealed class Checkpointer
     private int _held;
 
     /// <param name="policy">Without one, all checkpoints are cleared, so that an earlier release can read the store again.</param>
-    public Checkpointer(CheckpointPolicy? policy, Grantor grantor, Action<CoreIncident> report, StoreRoot root, MonotonicTime now)
-    {
+    public Checkpointer(CheckpointPolicy? policy, Grantor grantor, Action<CoreIncident> report, MonotonicTime now) =>
         (_policy, _grantor, _report, _intervalBegan) = (policy, grantor, report, now);
-        if (policy is not null) return;
-        foreach (Lease lease in root.ScanLeases().Where(lease => lease.HasCheckpoint)) _clearing.Add(lease.Id, []);
+
+    /// <summary>The lease is from an earlier term.</summary>
+    public void Inherited(Lease lease)
+    {
+        if (_policy is null && lease.HasCheckpoint) _clearing.Add(lease.Id, []);
     }
 
     /// <summary>The lease was granted or renewed.</summary>

@@ -16,6 +16,9 @@ namespace Tenure.Node.Leases;
 /// </remarks>
 internal sealed class Grantor
 {
+    /// <summary>The most leases that one batch of the loop inherits or examines, which takes a few milliseconds.</summary>
+    public const int MaxInBatch = 8192;
+
     private readonly TimeSpan _electionTimeout;
     private readonly Dictionary<LeaseId, Granted> _leases = [];
 
@@ -69,8 +72,16 @@ internal sealed class Grantor
         Demote();
         IsActive = true;
         _lastSeen = now;
+        Inherit(leases, now);
+    }
+
+    /// <summary>Restarts leases of earlier leaders. If that happens after <see cref="Promote"/>, they only last longer.</summary>
+    public void Inherit(IEnumerable<Lease> leases, MonotonicTime now)
+    {
         foreach (Lease lease in leases) Start(lease, now + _electionTimeout);
     }
+
+    public bool Knows(LeaseId lease) => _leases.ContainsKey(lease);
 
     public void Demote()
     {
@@ -116,9 +127,9 @@ internal sealed class Grantor
     public List<LeaseId> CollectDue(MonotonicTime now, int max)
     {
         var due = new List<LeaseId>();
-        while (due.Count < max && _byDeadline.TryPeek(out LeaseId lease, out long ticks) && ticks <= now.Ticks)
+        for (int examined = 0; examined < MaxInBatch && due.Count < max && NextDeadline <= now; examined++)
         {
-            _byDeadline.Dequeue();
+            LeaseId lease = _byDeadline.Dequeue();
             if (!_leases.TryGetValue(lease, out Granted? granted) || granted.IsEnding) continue;
             if (granted.Deadline > now)
             {

@@ -46,12 +46,16 @@ internal sealed class LeaseHandler(
     /// <summary>It exists while the grantor is active.</summary>
     private Checkpointer? _checkpointer;
 
+    /// <summary>The leases from earlier terms that are still to be restarted. All at once could cost a new leader its term.</summary>
+    private IEnumerator<Lease>? _inheritance;
+    private MonotonicTime _inheritedAt;
+
     public Grantor Grantor { get; } = new(options.ElectionTimeoutMax);
 
     /// <inheritdoc cref="NodeCore.PeerKnows"/>
     public Func<NodeId, ushort, bool> PeerKnows { private get; set; } = (_, _) => true;
 
-    public MonotonicTime NextDeadline => Grantor.NextDeadline;
+    public MonotonicTime NextDeadline => _inheritance is null ? Grantor.NextDeadline : _inheritedAt;
 
     private bool IsLeader => raft.Role == Role.Leader;
 
@@ -75,6 +79,7 @@ internal sealed class LeaseHandler(
     public void Advance(MonotonicTime now)
     {
         Grantor.Observe(now);
+        InheritSome(now);
         if (Grantor.NextDeadline > now) return;
         List<LeaseId> due = Grantor.CollectDue(now, MaxExpiriesAtOnce);
         if (due.Count > 0) reads.Add(new ExpiryConfirmation(due, Grantor, Revoke));
@@ -97,6 +102,7 @@ internal sealed class LeaseHandler(
         {
             Grantor.Demote();
             _checkpointer = null;
+            _inheritance = null;
         }
 
         _forwarded.Clear();
@@ -108,8 +114,10 @@ internal sealed class LeaseHandler(
     public void Applied(in Entry entry, MonotonicTime now)
     {
         if (entry.Kind != EntryKind.NoOp || !IsLeader || entry.Term != raft.Term) return;
-        Grantor.Promote(applied.Root.Leases(), now);
-        _checkpointer = new Checkpointer(checkpoints, Grantor, outbox.Incidents.Add, applied.Root, now);
+        Grantor.Promote([], now);
+        _checkpointer = new Checkpointer(checkpoints, Grantor, outbox.Incidents.Add, now);
+        _inheritance = applied.Root.ScanLeases().GetEnumerator();
+        InheritSome(now);
     }
 
     public void Applied(in AppliedCommand command, MonotonicTime now)
@@ -161,6 +169,24 @@ internal sealed class LeaseHandler(
     {
         foreach (ulong number in _open.Keys.ToArray()) Close(number)?.Fail(failure);
         _unrouted.Clear();
+    }
+
+    private void InheritSome(MonotonicTime now)
+    {
+        _inheritedAt = now;
+        for (int count = 0; count < Grantor.MaxInBatch && _inheritance is not null; count++)
+        {
+            if (_inheritance.MoveNext()) Inherit(_inheritance.Current.Id, now);
+            else _inheritance = null;
+        }
+    }
+
+    /// <summary>The lease may have been renewed, revoked or granted anew since the term began.</summary>
+    private void Inherit(LeaseId id, MonotonicTime now)
+    {
+        if (Grantor.Knows(id) || applied.Root.FindLease(id) is not { } lease) return;
+        Grantor.Inherit([lease], now);
+        _checkpointer!.Inherited(lease);
     }
 
     private bool Revoke(IReadOnlyList<LeaseId> leases, MonotonicTime now) =>
@@ -239,6 +265,7 @@ internal sealed class LeaseHandler(
         }
 
         LeaseId lease = query.Lease;
+        Inherit(lease, now);
         bool isRenewal = query.Kind == LeaseQuestionKind.KeepAlive;
         LeaseResponse? time = isRenewal ? Grantor.KeepAlive(lease, now) : Grantor.TimeToLive(lease, now);
         if (isRenewal && time is not null)

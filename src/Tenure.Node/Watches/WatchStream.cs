@@ -209,7 +209,12 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         // has missed.
         if (watch.HasSeenAll && watch.Next < root.CompactRevision) yield break;
 
-        if (root.HasMoreChanges(watch.Next, MaxShortRead)) yield return new LongReadAhead();
+        if (root.HasMoreChanges(watch.Next, MaxShortRead))
+        {
+            yield return new LongReadAhead();
+            foreach (bool _ in root.PrepareChanges(watch.Next, watch.Request.Range, watch.Kinds)) yield return new LongReadAhead();
+        }
+
         ChangesResult changes = root.Changes(watch.Next, watch.Request.Range, MaxEventsAtOnce, watch.Kinds);
         if (changes.IsCompacted)
         {

@@ -12,6 +12,17 @@ internal static class ChangeScan
     /// </summary>
     public const int MaxEventsScanned = 65_536;
 
+    /// <summary>
+    /// Does the part of a <see cref="Run"/> that exceeds its limit, because a revision is never divided: each step searches one
+    /// block, and leaves its index for the run. The values mean nothing.
+    /// </summary>
+    public static IEnumerable<bool> Prepare(EventSearch search, Revision from)
+    {
+        int start = search.Events.FirstFrom(from) + MaxEventsScanned;
+        int end = start < search.Events.Count ? EndOfRevision(search.Events, start - 1) : start;
+        for (; start < end; start += EventLog.LargeBlock) yield return search.Find(start, Math.Min(end, start + EventLog.LargeBlock)).Any();
+    }
+
     public static ChangesResult Run(EventSearch search, Revision current, Revision from, int maxEvents)
     {
         if (from > current) return new(false, [], from);

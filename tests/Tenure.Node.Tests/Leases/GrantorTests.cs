@@ -12,6 +12,19 @@ public sealed class GrantorTests
     private readonly Grantor _grantor = new(ElectionTimeout);
 
     [Fact]
+    public void Very_many_renewed_leases_are_examined_in_parts()
+    {
+        Lease[] leases = [.. Enumerable.Range(1, Grantor.MaxInBatch + 1).Select(id => new Lease(new LeaseId(id), 10))];
+        _grantor.Promote(leases, At(0));
+        foreach (Lease lease in leases) _grantor.KeepAlive(lease.Id, At(9_000));
+
+        _grantor.CollectDue(At(12_000), max: 1).ShouldBeEmpty();
+        _grantor.NextDeadline.ShouldBeLessThan(At(12_000));
+        _grantor.CollectDue(At(12_000), max: 1).ShouldBeEmpty();
+        _grantor.NextDeadline.ShouldBe(At(19_000));
+    }
+
+    [Fact]
     public void An_expiry_that_is_confirmed_after_a_new_promotion_revokes_nothing()
     {
         List<LeaseId> revoked = [];

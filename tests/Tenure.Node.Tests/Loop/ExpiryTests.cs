@@ -1,4 +1,7 @@
+using Tenure.Node.Leases;
 using Tenure.Node.Loop;
+using Tenure.Node.Peers;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Tests.Loop;
@@ -25,6 +28,27 @@ public sealed class ExpiryTests
 
         _cluster.Run(TimeSpan.FromSeconds(1));
         foreach (NodeCore core in _cluster.Alive) core.Root.Leases().Count.ShouldBe(0);
+    }
+
+    [Fact]
+    public void A_new_leader_restarts_very_many_leases_in_parts_and_renews_each_of_them_at_once()
+    {
+        const int Leases = 8 * Grantor.MaxInBatch;
+        NodeCore former = _cluster.ElectLeader(), leader = _cluster.Follower;
+        foreach (int[] ids in Enumerable.Range(1, Leases).Chunk(Grantor.MaxInBatch))
+            _cluster.Finish(Array.ConvertAll(ids, id => _cluster.Propose(former, new LeaseGrantCommand(new LeaseId(id), 60)))[^1]);
+        LogIndex last = former.Applied;
+        former.Handle(new ClientTransfer(leader.Id), _cluster.Now);
+        _cluster.RunUntil(() => leader.Applied > last, "the first entry of the term");
+        leader.NextDeadline.ShouldBe(_cluster.Now, "the next part is due");
+
+        ClientProposal revocation = _cluster.Propose(leader, new LeaseRevokeCommand(new LeaseId(Leases - 1)));
+        _cluster.Finish(_cluster.Ask(leader, LeaseQuestionKind.KeepAlive, new LeaseId(Leases))).Found.ShouldNotBeNull();
+        _cluster.Finish(revocation);
+        _cluster.Run(TimeSpan.FromSeconds(1));
+        _cluster.Finish(_cluster.Ask(leader, LeaseQuestionKind.KeepAlive, new LeaseId(Leases - 1))).Found.ShouldBeNull();
+
+        _cluster.RunUntil(() => !leader.Root.ScanLeases().Any(), "all leases to expire");
     }
 
     [Fact]

@@ -246,6 +246,17 @@ public sealed class WatchStreamTests : IDisposable
     }
 
     [Fact]
+    public void A_watch_lets_urgent_work_go_first_between_the_blocks_of_a_very_large_revision()
+    {
+        const int Changes = ChangeScan.MaxEventsScanned + (2 * EventLog.LargeBlock);
+        _node.Apply(new TransactionCommand([], [.. Enumerable.Range(1, Changes - 1).Select(key => Put($"b{key}", "")), Put("a", "1")], []));
+        Say(_stream.Create(new WatchRequest(0, Key("a"), new Revision(2))));
+        _node.Register();
+
+        Look().ShouldBe([.. Enumerable.Repeat($"{new LongReadAhead()}", 3), "0: a=1 through 2"]);
+    }
+
+    [Fact]
     public void Progress_is_reported_when_the_watch_that_it_waited_for_is_cancelled()
     {
         Say(_stream.Create(new WatchRequest(0, Key("a"), Revision.First)));
