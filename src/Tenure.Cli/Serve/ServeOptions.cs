@@ -81,7 +81,7 @@ internal sealed class ServeOptions
         "Keep this member's data, and become a cluster of one. Use it for one start, after the majority is lost for good.");
 
     private readonly Option<int> _snapshotCount =
-        CommonOptions.Number("--snapshot-count", "The number of log entries between two snapshots.", 1, 100_000_000, 100_000);
+        CommonOptions.Number("--snapshot-count", "The minimum of log entries between two snapshots.", 1, 100_000_000, 100_000);
 
     private readonly TimingOptions _timing = new();
 
