@@ -9,13 +9,17 @@ namespace Tenure.Node.Loop;
 /// </summary>
 internal sealed class ApplyQueue
 {
+    /// <summary>Beyond so many deletions of ranges, each key counts as deleted, because comparing them all would take too long.</summary>
+    private const int MaxRanges = 1024;
+
     private readonly Queue<Entry> _entries = new();
 
     /// <summary>The last entry that grants or revokes each lease, as far as the entries have been examined.</summary>
     private readonly Dictionary<LeaseId, LogIndex> _leases = [];
 
     /// <summary>The keys that the examined entries may delete, or attach to a lease. Some of these entries may be applied.</summary>
-    private KeyRangeSet? _endangered;
+    private readonly HashSet<Bytes> _keys = [];
+    private readonly List<KeyRange> _ranges = [];
     private LogIndex _lastRuleChange;
     private LogIndex _examined;
     private LogIndex _last;
@@ -40,7 +44,8 @@ internal sealed class ApplyQueue
         LogIndex applied = _entries.Dequeue().Index;
         if (applied < _keptThrough) return;
         _leases.Clear();
-        _endangered = null;
+        _keys.Clear();
+        _ranges.Clear();
         _examined = applied;
         _keptThrough = _last;
     }
@@ -62,7 +67,11 @@ internal sealed class ApplyQueue
     }
 
     /// <summary>Whether a key that exists in the applied state may be gone after these entries.</summary>
-    public bool MayDelete(KeyValue present) => GrantsOrRevokes(present.Lease) || _endangered?.Contains(present.Key) == true;
+    public bool MayDelete(KeyValue present) =>
+        GrantsOrRevokes(present.Lease)
+        || _keys.Contains(present.Key)
+        || _ranges.Count > MaxRanges
+        || _ranges.Exists(range => range.Contains(present.Key));
 
     private bool Contains(LogIndex index) => _entries.TryPeek(out Entry first) && index >= first.Index;
 
@@ -86,11 +95,14 @@ internal sealed class ApplyQueue
     {
         switch (operation)
         {
+            case DeleteRangeCommand { Range.IsSingleKey: true } delete:
+                _keys.Add(delete.Range.Start);
+                break;
             case DeleteRangeCommand delete:
-                (_endangered ??= new()).Add(delete.Range);
+                _ranges.Add(delete.Range);
                 break;
             case PutCommand put when put.Lease != LeaseId.None:
-                (_endangered ??= new()).Add(KeyRange.Single(put.Key));
+                _keys.Add(put.Key);
                 break;
             case TransactionCommand transaction:
                 foreach (Operation part in transaction.Success.Concat(transaction.Failure)) NoteKeys(part);
