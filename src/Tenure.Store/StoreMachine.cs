@@ -127,9 +127,10 @@ internal sealed class StoreMachine
     private CommandResult Revoke(LeaseRevokeCommand revoke)
     {
         if (!_state.Leases.Contains(revoke.Lease)) return Failed(StoreError.LeaseNotFound);
+        long keysBefore = _state.KeyCount;
         foreach (Bytes key in _state.Leases.Current.KeysOf(revoke.Lease)) _state.Delete(KeyRange.Single(key));
         _state.Leases.Remove(revoke.Lease);
-        return new LeaseRevokeResult(_state.Visible);
+        return new LeaseRevokeResult(_state.Visible, keysBefore - _state.KeyCount);
     }
 
     private LeaseCheckpointResult Checkpoint(LeaseCheckpointCommand command)

@@ -47,6 +47,9 @@ internal sealed class StoreRoot
     /// </summary>
     public long FreedSize { get; init; }
 
+    /// <summary>How many keys exist at the latest revision.</summary>
+    public long KeyCount { get; init; }
+
     /// <summary>How many keys have a lease.</summary>
     public int AttachedKeyCount => _leases.Attachments.Count;
 
@@ -140,7 +143,8 @@ internal sealed class StoreRoot
     /// </summary>
     public StoreRoot For(Caller caller) =>
         Access.IsEnabled
-            ? new StoreRoot(_keyspace, _events, _leases, Alarms, Access, _keysSize) { Rights = AccessRights.Of(caller, Access) }
+            ? new StoreRoot(_keyspace, _events, _leases, Alarms, Access, _keysSize)
+            { Rights = AccessRights.Of(caller, Access), KeyCount = KeyCount }
             : this;
 
     /// <summary>
@@ -225,7 +229,8 @@ internal sealed class StoreRoot
     /// <summary>
     /// Creates a state that continues from this root. Only one of them may write, because successive states share arrays.
     /// </summary>
-    public StoreState Thaw() => new(_keyspace, _events, _leases) { Alarms = Alarms, Access = Access, KeysSize = _keysSize };
+    public StoreState Thaw() =>
+        new(_keyspace, _events, _leases) { Alarms = Alarms, Access = Access, KeysSize = _keysSize, KeyCount = KeyCount };
 
     private long CountDeleted(Command command, KeyRangeSet counted) => command switch
     {

@@ -30,6 +30,9 @@ internal sealed class StoreState
     /// <inheritdoc cref="StoreRoot.Size"/>
     public required long KeysSize { get; set; }
 
+    /// <inheritdoc cref="StoreRoot.KeyCount"/>
+    public required long KeyCount { get; set; }
+
     /// <inheritdoc cref="StoreRoot.FreedSize"/>
     public long FreedSize { get; set; }
 
@@ -69,6 +72,7 @@ internal sealed class StoreState
             put.IgnoreLease ? previous!.Lease : put.Lease);
         slot = existed ? With(slot, next) : new KeyHistory(next, null);
         if (!existed) KeysSize += StoreSize.Of(next);
+        if (previous is null) KeyCount++;
         Leases.Move(next.Key, previous?.Lease ?? LeaseId.None, next.Lease);
         _changes.Add(next);
         return previous;
@@ -85,6 +89,7 @@ internal sealed class StoreState
             slot = With(slot, tombstone);
             Leases.Move(version.Key, version.Lease, LeaseId.None);
             _changes.Add(tombstone);
+            KeyCount--;
         }
         return deleted;
     }
@@ -125,6 +130,6 @@ internal sealed class StoreState
             Alarms,
             Access,
             KeysSize)
-        { FreedSize = FreedSize };
+        { FreedSize = FreedSize, KeyCount = KeyCount };
     }
 }

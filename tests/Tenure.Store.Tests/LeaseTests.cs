@@ -42,7 +42,7 @@ public class LeaseTests
         StoreMachine machine = Granted();
         foreach (string key in new[] { "c", "a", "b" }) machine.Apply(Put(key) with { Lease = Seven });
         machine.Apply(Put("other"));
-        machine.Apply(new LeaseRevokeCommand(Seven)).ShouldBe(new LeaseRevokeResult(new(6)));
+        machine.Apply(new LeaseRevokeCommand(Seven)).ShouldBe(new LeaseRevokeResult(new(6), Deleted: 3));
         ChangeGroup group = machine.Root.Changes(new(6), KeyRange.All, 10).Groups.ShouldHaveSingleItem();
         group.Changes.ShouldBe([Tombstone("a"), Tombstone("b"), Tombstone("c")]);
         machine.Range(new RangeQuery(KeyRange.All)).Keys().ShouldBe(["other"]);
@@ -55,7 +55,7 @@ public class LeaseTests
     public void Revocation_of_a_lease_without_keys_does_not_move_the_revision()
     {
         StoreMachine machine = Granted();
-        machine.Apply(new LeaseRevokeCommand(Seven)).ShouldBe(new LeaseRevokeResult(new(1)));
+        machine.Apply(new LeaseRevokeCommand(Seven)).ShouldBe(new LeaseRevokeResult(new(1), Deleted: 0));
         machine.Root.Leases().ShouldNotContain(granted => granted.Id == Seven);
     }
 

@@ -21,6 +21,7 @@ public class ModelTests
             Command command = commands.Next(reference.Revision);
             Outcome(machine.Apply(command), command).ShouldBe(Outcome(reference.Apply(command), command), $"{i}: {command}");
             machine.Root.Revision.Value.ShouldBe(reference.Revision);
+            machine.Root.KeyCount.ShouldBe(((RangeResult)reference.Apply(new RangeQuery(KeyRange.All))).Count);
             AssertLeases(machine.Root, reference);
             machine.Root.Alarms.All.ShouldBe(reference.Alarms.Order());
         }

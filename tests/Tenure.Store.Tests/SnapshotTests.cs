@@ -176,7 +176,7 @@ public class SnapshotTests
     /// <summary>All that anybody can learn from a root: its digest, each revision that can be read, and what watchers see.</summary>
     private static string Describe(StoreRoot root)
     {
-        List<string> lines = [$"{root.Revision} {root.CompactRevision} {root.Hash():x}"];
+        List<string> lines = [$"{root.Revision} {root.CompactRevision} {root.KeyCount} {root.Hash():x}"];
         for (long revision = Math.Max(1, root.CompactRevision.Value); revision <= root.Revision.Value; revision++)
             lines.Add(ResultText.Of(root.Range(new RangeQuery(KeyRange.All) { Revision = new(revision) })));
         ChangesResult changes = root.Changes(root.CompactRevision, KeyRange.All, int.MaxValue);

@@ -40,7 +40,8 @@ internal sealed record LeaseGrantResult(Revision Revision, LeaseId Lease, long T
 
 internal sealed record LeaseCheckpointResult(Revision Revision) : CommandResult(Revision);
 
-internal sealed record LeaseRevokeResult(Revision Revision) : CommandResult(Revision);
+/// <param name="Deleted">How many keys the lease had.</param>
+internal sealed record LeaseRevokeResult(Revision Revision, long Deleted) : CommandResult(Revision);
 
 /// <param name="Changed">The alarm that was raised or ended; null if it had already been so.</param>
 internal sealed record AlarmResult(Revision Revision, Alarm? Changed) : CommandResult(Revision);

@@ -44,7 +44,8 @@ internal sealed class StoreBuilder
     {
         KeepChanges();
         var keyspace = new Keyspace(_keys.Freeze(), revision, compactRevision);
-        return new StoreRoot(keyspace, _events, _leases.Freeze(), alarms, access, StoreSize.Of(keyspace) + StoreSize.Of(access));
+        return new StoreRoot(keyspace, _events, _leases.Freeze(), alarms, access, StoreSize.Of(keyspace) + StoreSize.Of(access))
+        { KeyCount = keyspace.Count(KeyRange.All, revision) };
     }
 
     /// <summary>

@@ -85,9 +85,10 @@ internal sealed class ReferenceStore
                 return new LeaseGrantResult(new(Revision), grant.Lease, grant.TtlSeconds);
             case LeaseRevokeCommand revoke:
                 if (!Leases.ContainsKey(revoke.Lease)) return Fail(StoreError.LeaseNotFound);
-                foreach (Bytes key in AttachedKeys(revoke.Lease)) Write(KeyValue.Tombstone(key, new(Revision + 1)));
+                Bytes[] attached = [.. AttachedKeys(revoke.Lease)];
+                foreach (Bytes key in attached) Write(KeyValue.Tombstone(key, new(Revision + 1)));
                 Leases.Remove(revoke.Lease);
-                return new LeaseRevokeResult(new(Visible));
+                return new LeaseRevokeResult(new(Visible), attached.Length);
             case AlarmCommand alarm:
                 bool isNews = alarm.Alarm.Kind != AlarmKind.None && (alarm.Raises ? Alarms.Add(alarm.Alarm) : Alarms.Remove(alarm.Alarm));
                 return new AlarmResult(new(Revision), isNews ? alarm.Alarm : null);
