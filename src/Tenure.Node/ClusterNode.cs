@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
@@ -27,12 +28,16 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     /// <summary>How long a stop waits for the disk. Everything that was acknowledged is durable already.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(20);
 
+    /// <summary>A watcher that is more revisions behind is slow. etcd buffers so many responses before it says the same.</summary>
+    private const int MaxWatcherLag = 128;
+
     private readonly NodeOptions _options;
     private readonly NodeLoop _loop;
     private readonly TcpPeerNetwork? _network;
     private readonly DirectoryDisk _disk;
     private readonly TimeProvider _time;
     private readonly SharedReads _reads;
+    private readonly ConcurrentDictionary<Watching, IWatcher> _watchers = [];
     private ulong _lastNumber;
     private Task<bool>? _handOver;
     private Task? _disconnected;
@@ -51,6 +56,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         Integrity = new IntegrityMonitor(this, loop, (peer, version) => network?.Knows(peer, version) ?? false, time, logger);
         loop.IntegrityEffect += Integrity.CarryOut;
         loop.IsDifferent = () => Integrity.IsDifferent;
+        Operations.Compacted = Observer.Compacted;
     }
 
     /// <inheritdoc cref="NodeLoop.StatusChanged"/>
@@ -71,6 +77,14 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     public NodeObserver Observer => _loop.Observer;
 
     public IntegrityMonitor Integrity { get; }
+
+    public OperationCounts Operations => _loop.Core.Outbox.Operations;
+
+    public Transfers SentSnapshots => _loop.Core.Outbox.SentSnapshots;
+
+    public required SnapshotFileCounts SnapshotFiles { get; init; }
+
+    public int WatcherCount => _watchers.Count;
 
     public int PendingProposals => _loop.Core.PendingProposals;
 
@@ -251,7 +265,16 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     public IDisposable Watch(KeyRange range, IWatcher watcher, bool seesPast = false)
     {
         _loop.Post(new WatchAdded(range, watcher, seesPast));
-        return new Watching(this, range, watcher);
+        Watching watching = new(this, range);
+        _watchers[watching] = watcher;
+        return watching;
+    }
+
+    /// <summary>Visits all watchers, so that delivering events need not count anything.</summary>
+    public int CountSlowWatchers()
+    {
+        Revision recent = new(Root.Revision.Value - MaxWatcherLag);
+        return _watchers.Count(each => each.Value.IsBehind(recent));
     }
 
     /// <summary>
@@ -309,7 +332,10 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
 
         // The numbers must differ from those before a restart, because old entries with those numbers may still be
         // applied.
-        var node = new ClusterNode(options, loop, network, disk, time, logger, firstNumber: (ulong)Random.Shared.NextInt64());
+        var node = new ClusterNode(options, loop, network, disk, time, logger, firstNumber: (ulong)Random.Shared.NextInt64())
+        {
+            SnapshotFiles = storage.Snapshots.Counts,
+        };
         node.HasDefaultQuota = QuotaMark.IsIn(disk);
         bool isFirstRun = QuotaMark.IsFirstRun(storage);
         if (isFirstRun && !options.IsJoining) node.ChooseQuota();
@@ -468,13 +494,11 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         _disk.Dispose();
     }
 
-    private sealed class Watching(ClusterNode node, KeyRange range, IWatcher watcher) : IDisposable
+    private sealed class Watching(ClusterNode node, KeyRange range) : IDisposable
     {
-        private int _isOver;
-
         public void Dispose()
         {
-            if (Interlocked.Exchange(ref _isOver, 1) == 0) node._loop.Post(new WatchRemoved(range, watcher));
+            if (node._watchers.TryRemove(this, out IWatcher? watcher)) node._loop.Post(new WatchRemoved(range, watcher));
         }
     }
 }

@@ -12,6 +12,7 @@ using Tenure.Server.Metrics;
 using Tenure.Server.Responses;
 using Tenure.Server.Maintenance;
 using Tenure.Server.Services;
+using Tenure.Server.Watches;
 
 namespace Tenure.Server;
 
@@ -26,6 +27,7 @@ internal sealed class EtcdServer : IAsyncDisposable
 
     private readonly ClusterNode _node;
     private readonly GrpcTraffic _traffic;
+    private readonly WatchCounts _watches = new();
     private readonly GrpcHost _host;
     private readonly GrpcHost? _pages;
     private readonly LeaderPresence _leader;
@@ -73,8 +75,8 @@ internal sealed class EtcdServer : IAsyncDisposable
             LoginTokens tokens = options.Tokens ?? new SimpleTokens(time, LoginTokens.DefaultLifetime);
             GrpcMethod[] methods =
             [
-                .. MethodTable.Of(node, options.ElectionTimeoutMax, server._quota, options.Limits, ScanRunner.Background),
-                MethodTable.Watch(node, options.WatchProgressInterval, time),
+                .. MethodTable.Of(node, options.ElectionTimeoutMax, server._quota, options.Limits, ScanRunner.Background, node.Operations),
+                MethodTable.Watch(node, options.WatchProgressInterval, time, server._watches),
                 .. MethodTable.Auth(node, tokens, server._quota),
             ];
             methods = [.. methods, .. MethodTable.About(methods, new HealthService(node))];
@@ -120,6 +122,8 @@ internal sealed class EtcdServer : IAsyncDisposable
     {
         StatusPages status = new(
             new NodeMetrics(_node, _quota, options.Compaction is not null || options.CompactsBySize).Write,
+            new OperationMetrics(_node, _watches).Write,
+            new SnapshotMetrics(_node).Write,
             new PeerMetrics(_node, _pings).Write,
             new CallMetrics(methods, _traffic).Write,
             new ElectionMetrics(_dashboard.Store).Write,

@@ -1,11 +1,13 @@
 using Google.Protobuf;
 using Tenure.Node;
+using Tenure.Node.Observation;
 using Tenure.Server.Access;
 using Tenure.Server.Grpc;
 using Tenure.Server.Recipes;
 using Tenure.Server.Responses;
 using Tenure.Server.Services;
 using Tenure.Server.Maintenance;
+using Tenure.Server.Watches;
 using Tenure.Wire.Etcd;
 using Tenure.Wire.Grpc;
 using Tenure.Wire.Protos;
@@ -21,7 +23,12 @@ internal static class MethodTable
 {
     /// <summary>Returns all methods except <see cref="Watch"/>, the only one that needs a clock, and <see cref="Auth"/>.</summary>
     public static IEnumerable<GrpcMethod> Of(
-        IClusterNode node, TimeSpan longestElectionTimeout, SpaceQuota? quota = null, ServerLimits? limits = null, ScanRunner? scans = null)
+        IClusterNode node,
+        TimeSpan longestElectionTimeout,
+        SpaceQuota? quota = null,
+        ServerLimits? limits = null,
+        ScanRunner? scans = null,
+        OperationCounts? counts = null)
     {
         ResponseHeaders headers = new(node);
         scans ??= ScanRunner.Inline;
@@ -33,7 +40,7 @@ internal static class MethodTable
         SessionLeases sessions = new(proposals);
         return
         [
-            .. Keys(new KvService(node, proposals, headers, responses)),
+            .. Keys(new KvService(node, proposals, headers, responses, counts)),
             .. Leases(new LeaseService(node, proposals, headers, new LeaseTerms(longestElectionTimeout), scans)),
             .. Members(new ClusterService(node, headers)),
             .. Maintenance(new MaintenanceService(node, proposals, headers, quota, scans)),
@@ -79,11 +86,11 @@ internal static class MethodTable
     }
 
     /// <param name="progressInterval">How often a quiet watch gets a progress message, if its client requested them.</param>
-    public static GrpcMethod Watch(IClusterNode node, TimeSpan progressInterval, TimeProvider time) =>
+    public static GrpcMethod Watch(IClusterNode node, TimeSpan progressInterval, TimeProvider time, WatchCounts counts) =>
         new BidirectionalMethod<WatchRequest, IMessage>(
             EtcdMethods.Watch,
             "watch",
-            new WatchService(new AuthorizingNode(node), new ResponseHeaders(node), progressInterval, time).WatchAsync);
+            new WatchService(new AuthorizingNode(node), new ResponseHeaders(node), progressInterval, time, counts).WatchAsync);
 
     /// <summary>
     /// Returns the methods for probes and tools, which only a server on the network needs: whether it takes calls, and

@@ -246,6 +246,8 @@ internal sealed class LeaseHandler(
                 _checkpointer.Clear(lease, pending.Confirmed);
                 return;
             }
+
+            outbox.Operations.Renewed();
         }
 
         Send(pending, time);

@@ -482,6 +482,8 @@ internal sealed class NodeCore
     private void NoteApplied(AppliedCommand applied, MonotonicTime now)
     {
         _leases.Applied(applied, now);
+        // A restart applies old entries again, which would look like a burst of writes.
+        if (Applied > _lastRecovered) Outbox.Operations.Applied(applied, _raft.Id);
         if (applied is { Result: TransactionResult { Succeeded: false }, Command: TransactionCommand refused })
             Outbox.RefusedTransactions.Add(refused);
         if (applied.Origin == _raft.Id) _proposals.Applied(applied.Number, applied.Result);

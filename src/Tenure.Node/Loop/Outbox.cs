@@ -48,6 +48,12 @@ internal sealed class Outbox
 
     public List<CoreIncident> Incidents { get; } = [];
 
+    /// <summary>The counts for metrics. They are never cleared, and every thread may read them.</summary>
+    public OperationCounts Operations { get; } = new();
+
+    /// <inheritdoc cref="Operations"/>
+    public Transfers SentSnapshots { get; } = new();
+
     public void Send(NodeId to, PeerFrame frame) => Frames.Add((to, frame));
 
     public void Send(in Send send)

@@ -47,7 +47,8 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
             return;
         }
 
-        _streams.Add(message.To, stream = new Stream(message) { Deadline = now + timeout });
+        _streams.Add(message.To, stream = new Stream(message) { BegunAt = now, Deadline = now + timeout });
+        outbox.SentSnapshots.With(message.To).Began();
         RequestParts(stream);
     }
 
@@ -57,7 +58,7 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         _reads--;
         if (!_streams.TryGetValue(part.To, out Stream? stream) || stream.Snapshot != part.Snapshot || stream.IsDelivered) return;
         if (part.Total == 0) Check(stream);
-        if (part.Total == 0) _streams.Remove(part.To);
+        if (part.Total == 0) Remove(stream);
         else outbox.Send(part.To, new SnapshotPartFrame(part.Snapshot, part.Offset, part.Total, part.Bytes));
         stream.Total = part.Total;
         stream.OnLinkSince = round;
@@ -71,6 +72,7 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         if (response.Next == stream.Total)
         {
             stream.IsDelivered = true;
+            outbox.SentSnapshots.With(from).Completed(now - stream.BegunAt);
             stream.Deadline = now + timeout;
             outbox.Send(from, new RaftFrame(stream.Message));
             return;
@@ -139,7 +141,10 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
     }
 
     /// <summary>Stops, because another member leads now, or nobody.</summary>
-    public void Stop() => _streams.Clear();
+    public void Stop()
+    {
+        foreach (Stream stream in _streams.Values.ToArray()) Remove(stream);
+    }
 
     /// <summary>Gives up the transfers of snapshots that end before this index. The protocol then requests a newer one.</summary>
     public void StopBefore(LogIndex index)
@@ -154,8 +159,7 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         _isChecking = false;
         if (result.Fault is not { } fault) return;
         outbox.Incidents.Add(new CoreIncident(IncidentKind.SnapshotDamaged, NodeId.None, fault));
-        foreach (Stream stream in _streams.Values.Where(stream => stream.Snapshot == result.Snapshot).ToArray())
-            _streams.Remove(stream.Message.To);
+        foreach (Stream stream in _streams.Values.Where(stream => stream.Snapshot == result.Snapshot).ToArray()) Remove(stream);
     }
 
     private void Check(Stream stream)
@@ -164,9 +168,15 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         _isChecking = true;
     }
 
-    private void Abandon(Stream stream, string reason)
+    private void Remove(Stream stream)
     {
         _streams.Remove(stream.Message.To);
+        outbox.SentSnapshots.With(stream.Message.To).Ended();
+    }
+
+    private void Abandon(Stream stream, string reason)
+    {
+        Remove(stream);
         outbox.Incidents.Add(new CoreIncident(IncidentKind.SnapshotAbandoned, stream.Message.To, reason));
     }
 
@@ -205,6 +215,8 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         /// which must not start another transfer.
         /// </summary>
         public bool IsDelivered { get; set; }
+
+        public MonotonicTime BegunAt { get; init; }
 
         public MonotonicTime Deadline { get; set; }
 

@@ -6,11 +6,15 @@ namespace Tenure.Node.Observation;
 internal sealed class Histogram(params double[] bounds)
 {
     private readonly long[] _counts = new long[bounds.Length + 1];
-    private long _ticks;
+
+    /// <summary>A hundred leases with the longest time to live would overflow a sum of ticks.</summary>
+    private double _seconds;
 
     public IReadOnlyList<double> Bounds => bounds;
 
-    public double TotalSeconds => new TimeSpan(Volatile.Read(ref _ticks)).TotalSeconds;
+    public double TotalSeconds => Volatile.Read(ref _seconds);
+
+    public long Count => Cumulated()[^1];
 
     /// <summary>Bounds of which each is twice the one before, as etcd has them.</summary>
     public static double[] Doubling(double first, int count) => [.. Enumerable.Range(0, count).Select(i => first * (1L << i))];
@@ -21,7 +25,9 @@ internal sealed class Histogram(params double[] bounds)
         int bucket = 0;
         while (bucket < bounds.Length && seconds > bounds[bucket]) bucket++;
         Interlocked.Increment(ref _counts[bucket]);
-        Interlocked.Add(ref _ticks, duration.Ticks);
+        double before;
+        do before = TotalSeconds;
+        while (Interlocked.CompareExchange(ref _seconds, before + seconds, before) != before);
     }
 
     /// <summary>Returns how many durations were not above each bound, and at the end how many there were in all.</summary>

@@ -61,12 +61,17 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
 
     public long SlowApplies { get; private set; }
 
+    /// <summary>When this member last applied a compaction, in seconds since 1970; 0 if it has not since its start.</summary>
+    public long LastCompaction { get; private set; }
+
     public long FailedProposals => Volatile.Read(ref _failedProposals);
 
     public long FailedReads => Volatile.Read(ref _failedReads);
 
     /// <summary>How many incidents of this kind there were in all.</summary>
     public long CountOf(IncidentKind kind) => Volatile.Read(ref _counts[(int)kind]);
+
+    public void Compacted() => LastCompaction = time.GetUtcNow().ToUnixTimeSeconds();
 
     public void ProposalFailed() => Interlocked.Increment(ref _failedProposals);
 

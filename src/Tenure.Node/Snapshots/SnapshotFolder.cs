@@ -1,6 +1,8 @@
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Tenure.Node.Disk;
 using Tenure.Node.Members;
+using Tenure.Node.Observation;
 using Tenure.Raft;
 
 namespace Tenure.Node.Snapshots;
@@ -21,6 +23,7 @@ internal sealed class SnapshotFolder : IDisposable
     /// <summary>The file that is being received, and its snapshot.</summary>
     private IDiskFile? _received;
     private LogPosition _receiving;
+    private long _receivingSince;
 
     /// <summary>The files of two members may differ, even if they end with the same entry.</summary>
     private (NodeId Sender, long Total) _source;
@@ -34,6 +37,8 @@ internal sealed class SnapshotFolder : IDisposable
 
     /// <summary>Returns how large a received store may be to be loaded now.</summary>
     public Func<long> RoomInMemory { private get; set; } = () => long.MaxValue;
+
+    public SnapshotFileCounts Counts { get; } = new();
 
     /// <summary>Why the last call of <see cref="ReceivePart"/> has discarded the complete file; null if it has not.</summary>
     public string? ReceivedFault { get; private set; }
@@ -72,15 +77,17 @@ internal sealed class SnapshotFolder : IDisposable
     public bool Save(NodeSnapshot snapshot, LogIndex keepFrom)
     {
         if (!IsWorthKeeping(snapshot.Last.Index)) return false;
+        long began = Stopwatch.GetTimestamp();
         string name = SnapshotHeader.FileName(snapshot.Last.Index);
         string unfinished = Path.ChangeExtension(name, null) + UnfinishedSuffix;
         using (IDiskFile file = _disk.Create(unfinished))
         {
             SnapshotFile.Write(file, _clusterId, snapshot);
-            file.Sync();
+            Sync(file, Counts.SyncsOfSaved);
         }
 
         Publish(unfinished, snapshot.Last);
+        Counts.Saves.Add(Stopwatch.GetElapsedTime(began));
         DeleteBefore(LogIndex.Smaller(keepFrom, snapshot.Last.Index));
         return true;
     }
@@ -112,8 +119,7 @@ internal sealed class SnapshotFolder : IDisposable
         if (_received is null || _receiving != snapshot || _source != (sender, total))
         {
             if (offset != 0) return (0, null);
-            BeginReceiving(snapshot);
-            _source = (sender, total);
+            BeginReceiving(snapshot, sender, total);
         }
 
         if (offset != _received.Length) return (_received.Length, null);
@@ -122,8 +128,13 @@ internal sealed class SnapshotFolder : IDisposable
         long next = _received.Length;
         if (next < total) return (next, null);
 
-        _received.Sync();
+        Sync(_received, Counts.SyncsOfReceived);
+        Counts.Receipts.Add(Stopwatch.GetElapsedTime(_receivingSince));
+        Counts.IsLoading = true;
         NodeSnapshot? whole = FinishReceiving();
+        Counts.IsLoading = false;
+        if (whole is null) Counts.Received.With(sender).Ended();
+        else Counts.Received.With(sender).Completed(Stopwatch.GetElapsedTime(_receivingSince));
         return (whole is null ? 0 : next, whole);
     }
 
@@ -150,9 +161,19 @@ internal sealed class SnapshotFolder : IDisposable
         foreach (string name in _disk.Files().Where(name => name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal))) _disk.Delete(name);
     }
 
-    [MemberNotNull(nameof(_received))]
-    private void BeginReceiving(LogPosition snapshot)
+    private static void Sync(IDiskFile file, Histogram durations)
     {
+        long began = Stopwatch.GetTimestamp();
+        file.Sync();
+        durations.Add(Stopwatch.GetElapsedTime(began));
+    }
+
+    [MemberNotNull(nameof(_received))]
+    private void BeginReceiving(LogPosition snapshot, NodeId sender, long total)
+    {
+        if (_received is not null) Counts.Received.With(_source.Sender).Ended();
+        Counts.Received.With(sender).Began();
+        (_source, _receivingSince) = ((sender, total), Stopwatch.GetTimestamp());
         _received?.Dispose();
         if (_disk.Files().Contains(ReceivedName)) _disk.Delete(ReceivedName);
         (_received, _receiving) = (_disk.Create(ReceivedName), snapshot);

@@ -11,6 +11,9 @@ internal interface IWatcher
     /// <summary>The changes that wake it. The value must stay the same.</summary>
     ChangeKinds Kinds => ChangeKinds.All;
 
+    /// <summary>Whether it may have changes to send from before this revision. Metrics call this from any thread.</summary>
+    bool IsBehind(Revision revision) => false;
+
     /// <summary>The node's loop calls this method after it has published a new root. It must return at once.</summary>
     void Wake(WakeUp wakeUp);
 }

@@ -4,7 +4,7 @@ namespace Tenure.Node.Watches;
 
 /// <summary>
 /// One watch of a stream, with its range and its position. It has no queue of events. They are read from the store when
-/// the stream has room for them. Only the driver of the stream may use this class, except for <see cref="Wake"/>.
+/// the stream has room for them. Only the driver of the stream may use this class, except for <see cref="IWatcher"/>.
 /// </summary>
 /// <param name="id">The client's id for the watch.</param>
 /// <param name="queue">Called when the stream must check this watch. It is called only once until the stream has
@@ -49,6 +49,8 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
 
     /// <summary>The registration at the node. It is disposed of when the watch ends.</summary>
     public IDisposable? Registration { get; set; }
+
+    public bool IsBehind(Revision revision) => (HasSeenAll && !IsReading ? Volatile.Read(ref _wakeUp)?.Since : Next) < revision;
 
     public void Wake(WakeUp wakeUp)
     {

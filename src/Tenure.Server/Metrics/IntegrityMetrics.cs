@@ -9,7 +9,6 @@ namespace Tenure.Server.Metrics;
 internal sealed class IntegrityMetrics(ClusterNode node)
 {
     private const string Alarms = "etcd_debugging_server_alarms";
-    private const string Durations = "etcd_mvcc_hash_duration_seconds";
     private const string Checks = "tenure_hash_checks_total";
 
     public void Write(MetricsText text)
@@ -19,8 +18,10 @@ internal sealed class IntegrityMetrics(ClusterNode node)
         foreach (Alarm alarm in node.Root.Alarms.All)
             text.Sample(Alarms, $"alarm_type=\"{AlarmNames.Of(alarm.Kind)}\",server_id=\"{alarm.Member:x}\"", 1);
 
-        text.Family(Durations, "histogram", "How long this member took to hash its store for a comparison.")
-            .Samples(Durations, "", integrity.Durations);
+        text.Histogram(
+            "etcd_mvcc_hash_duration_seconds",
+            "How long this member took to hash its store for a comparison.",
+            integrity.Durations);
         text.Family(Checks, "counter", "How this member's data has compared with that of the majority.");
         text.Sample(Checks, "result=\"same\"", integrity.CountOf(HashResult.Same));
         text.Sample(Checks, "result=\"different\"", integrity.CountOf(HashResult.Different));

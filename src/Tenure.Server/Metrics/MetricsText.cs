@@ -17,6 +17,9 @@ internal sealed class MetricsText
     /// <summary>A value that only rises until the process ends.</summary>
     public void Counter(string name, string help, double value) => Family(name, "counter", help).Sample(name, "", value);
 
+    /// <summary>A histogram without labels.</summary>
+    public void Histogram(string name, string help, Histogram histogram) => Family(name, "histogram", help).Samples(name, "", histogram);
+
     /// <summary>Begins a metric that has several samples.</summary>
     public MetricsText Family(string name, string type, string help)
     {

@@ -10,9 +10,6 @@ namespace Tenure.Server.Metrics;
 /// <summary>The metrics of the member: its role, its log and its store. They have etcd's names where they have etcd's meaning.</summary>
 internal sealed class NodeMetrics(ClusterNode node, SpaceQuota quota, bool compacts)
 {
-    /// <summary>The number of keys at a revision, because counting them takes time in a large store.</summary>
-    private (Revision At, long Keys) _counted;
-
     public void Write(MetricsText text)
     {
         WriteRole(text);
@@ -83,12 +80,16 @@ internal sealed class NodeMetrics(ClusterNode node, SpaceQuota quota, bool compa
     private void WriteStore(MetricsText text)
     {
         StoreRoot root = node.Root;
-        text.Gauge("etcd_debugging_mvcc_keys_total", "How many keys there are.", CountKeys(root));
+        text.Gauge("etcd_debugging_mvcc_keys_total", "How many keys there are.", root.KeyCount);
         text.Gauge("etcd_debugging_mvcc_current_revision", "The revision of the store.", root.Revision.Value);
         text.Gauge(
             "etcd_debugging_mvcc_compact_revision",
             "The revision up to which the history is compacted.",
             root.CompactRevision.Value);
+        text.Gauge(
+            "etcd_debugging_mvcc_db_compaction_last",
+            "When it was last compacted, in seconds since 1970; 0 after a start.",
+            node.Observer.LastCompaction);
         text.Gauge("etcd_mvcc_db_total_size_in_bytes", "How much data this member has, as it counts for the quota.", root.Size);
         text.Gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "The same, because memory that is free is not counted.", root.Size);
         // Without a quota, any number would set off one of etcd's alerts.
@@ -96,8 +97,7 @@ internal sealed class NodeMetrics(ClusterNode node, SpaceQuota quota, bool compa
         text.Gauge("tenure_store_budget_bytes", "How much data this member's memory is sized for.", quota.Budget);
         text.Gauge("tenure_auto_compaction_enabled", "Whether this member compacts the history when it leads.", compacts ? 1 : 0);
         text.Gauge("tenure_log_size_in_bytes", "The length of the log on the disk.", node.Status.LogBytes);
-        const string Syncs = "etcd_disk_wal_fsync_duration_seconds";
-        text.Family(Syncs, "histogram", "How long the disk took for each sync of the log.").Samples(Syncs, "", node.Observer.Syncs);
+        text.Histogram("etcd_disk_wal_fsync_duration_seconds", "How long the disk took for each sync of the log.", node.Observer.Syncs);
     }
 
     private void WriteIncidents(MetricsText text)
@@ -115,14 +115,5 @@ internal sealed class NodeMetrics(ClusterNode node, SpaceQuota quota, bool compa
         text.Family(Name, "gauge", "Whether this is wrong with the member.");
         foreach (ConditionText each in ConditionText.All)
             text.Sample(Name, $"condition=\"{each.Name}\"", condition.HasFlag(each.Condition) ? 1 : 0);
-    }
-
-    private long CountKeys(StoreRoot root)
-    {
-        (Revision At, long Keys) counted = _counted;
-        if (counted.At == root.Revision) return counted.Keys;
-        long keys = root.Range(new RangeQuery(KeyRange.All) { CountOnly = true }) is RangeResult range ? range.Count : 0;
-        _counted = (root.Revision, keys);
-        return keys;
     }
 }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Tenure.Node;
 using Tenure.Node.Leases;
+using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Server.Access;
 using Tenure.Server.Grpc;
@@ -14,7 +15,8 @@ using Tenure.Wire.Protos;
 namespace Tenure.Server.Services;
 
 /// <summary>Reads and writes keys. Reads use a root, and writes go through the log.</summary>
-internal sealed class KvService(IClusterNode node, Proposals proposals, ResponseHeaders headers, KvResponses results)
+internal sealed class KvService(
+    IClusterNode node, Proposals proposals, ResponseHeaders headers, KvResponses results, OperationCounts? counts)
 {
     /// <summary>The messages of one part of a streamed range.</summary>
     private const int StreamBytes = 256 << 10;
@@ -77,6 +79,7 @@ internal sealed class KvService(IClusterNode node, Proposals proposals, Response
             ? await proposals.ReadAsync(command, request.CalculateSize(), KvRequests.IsSerializable(request), call.Cancellation)
             : await proposals.RunAsync<TransactionResult>(command, request.CalculateSize(), call.Cancellation);
         if (reply.Value is not { } result) return reply.Status;
+        if (onlyReads) counts?.Read(command, result);
         ResponseHeader header = headers.At(result.Revision);
         return await (onlyReads ? results.OfReadAsync(result, header, call) : results.OfWriteAsync(result, header, call));
     }
@@ -108,6 +111,7 @@ internal sealed class KvService(IClusterNode node, Proposals proposals, Response
         {
             LeaseQuery query = new(LeaseQuestionKind.KeyExists, LeaseId.None) { Key = new Bytes(request.Key.Memory) };
             LeaseQueryResult result = await node.QueryLeaseAsync(query, cancellationToken);
+            counts?.Read();
             return new RangeResponse { Header = headers.At(result.Revision), Count = result.Found is null ? 0 : 1 };
         }
         catch (NodeException exception) when (exception.Failure == NodeFailure.MembersTooOld)
@@ -127,6 +131,7 @@ internal sealed class KvService(IClusterNode node, Proposals proposals, Response
 
         // The client may have this revision from a response that the leader has decided for this member.
         if (request.Serializable && query.Revision > root.Revision) root = await node.ReadOrFallBackAsync(cancellationToken);
+        counts?.Read();
         return Proposals.Expect<DeferredRange>(root.Read(query));
     }
 }

@@ -9,7 +9,8 @@ namespace Tenure.Server.Services;
 
 /// <summary>Sends changes of keys as they happen.</summary>
 /// <param name="progressInterval">How often a quiet watch gets a progress report, if it requested them.</param>
-internal sealed class WatchService(IClusterNode node, ResponseHeaders headers, TimeSpan progressInterval, TimeProvider time)
+internal sealed class WatchService(
+    IClusterNode node, ResponseHeaders headers, TimeSpan progressInterval, TimeProvider time, WatchCounts counts)
 {
     private readonly PipelineLimit _limit = new();
 
@@ -17,6 +18,14 @@ internal sealed class WatchService(IClusterNode node, ResponseHeaders headers, T
         RequestStream<WatchRequest> requests, ResponseStream<IMessage> responses, CancellationToken cancellationToken)
     {
         using PeriodicTimer progress = new(progressInterval, time);
-        return await new WatchSession(node, headers, requests, responses, progress, _limit).RunAsync(cancellationToken);
+        counts.Opened();
+        try
+        {
+            return await new WatchSession(node, headers, requests, responses, progress, _limit, counts).RunAsync(cancellationToken);
+        }
+        finally
+        {
+            counts.Closed();
+        }
     }
 }

@@ -23,7 +23,8 @@ internal sealed class WatchSession(
     RequestStream<WatchRequest> requests,
     ResponseStream<IMessage> responses,
     PeriodicTimer progressTimer,
-    PipelineLimit limit)
+    PipelineLimit limit,
+    WatchCounts counts)
 {
     public async ValueTask<GrpcStatus> RunAsync(CancellationToken cancellationToken)
     {
@@ -124,7 +125,7 @@ internal sealed class WatchSession(
                 continue;
             }
 
-            foreach (IMessage message in await WatchMessages.ToMessagesAsync(result, headers, ended))
+            foreach (IMessage message in await WatchMessages.ToMessagesAsync(counts.Count(result), headers, ended))
             {
                 await responses.BufferAsync(message, ended);
                 if (message is WatchResponse { Fragment: true }) await turns;

@@ -154,6 +154,8 @@ public sealed class SnapshotFolderTests
         (long next, NodeSnapshot? whole) = receiver.ReceivePart(At(5), 10, file.AsMemory(10), file.Length);
         next.ShouldBe(file.Length);
         whole!.Last.ShouldBe(At(5));
+        receiver.Counts.Received.All.OrderBy(each => each.Key.Value).Select(each => (each.Value.Durations.Count, each.Value.Failures))
+            .ShouldBe([(1, 1), (0, 1)]);
     }
 
     [Fact]
@@ -167,6 +169,7 @@ public sealed class SnapshotFolderTests
         receiver.ReceivePart(At(5), 0, file, file.Length).ShouldBe((0, null));
         receiver.ReceivePart(At(7), 0, FileOf(Snapshot(5)), file.Length).ShouldBe((0, null));
         _disk.Files().ShouldBeEmpty();
+        receiver.Counts.Received.All.ShouldHaveSingleItem().Value.Failures.ShouldBe(2);
     }
 
     [Fact]

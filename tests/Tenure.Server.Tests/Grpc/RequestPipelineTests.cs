@@ -19,7 +19,7 @@ public sealed class RequestPipelineTests : IDisposable
     public RequestPipelineTests()
     {
         StandInMember member = new(new SharedStore()) { IsRootRecent = false, Quorum = _quorum.Task };
-        WatchService watches = new(member, new ResponseHeaders(member), TimeSpan.FromHours(1), TimeProvider.System);
+        WatchService watches = new(member, new ResponseHeaders(member), TimeSpan.FromHours(1), TimeProvider.System, new());
         _methods = MethodTable.Of(member, TimeSpan.FromSeconds(1))
             .Append(new BidirectionalMethod<WatchRequest, IMessage>(EtcdMethods.Watch, jsonPath: null, watches.WatchAsync))
             .ToDictionary(method => method.Path);

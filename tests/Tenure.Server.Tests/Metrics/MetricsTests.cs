@@ -6,7 +6,7 @@ using Tenure.Wire.Protos;
 
 namespace Tenure.Server.Tests.Metrics;
 
-/// <summary>The metrics in Prometheus' format. Whether etcd has the same names is asked in Tenure.Dashboard.Tests.</summary>
+/// <summary>The metrics in Prometheus' format. Whether etcd has the same names is asked in Tenure.EndToEnd.Tests.</summary>
 public sealed partial class MetricsTests : ServiceTest
 {
     private readonly HttpClient _http = new();
