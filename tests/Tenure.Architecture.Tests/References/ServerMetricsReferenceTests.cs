@@ -5,7 +5,7 @@ namespace Tenure.Architecture.Tests;
 
 /// <summary>
 /// The list of the server's metrics agrees with the source, which also has those that a member exports only with TLS, a
-/// quota or on Linux. Tenure.Dashboard.Tests compares a running member with the page and with etcd.
+/// quota or on Linux. Tenure.Dashboard.Tests compares a running member with the page, and Tenure.EndToEnd.Tests with etcd.
 /// </summary>
 public sealed partial class ServerMetricsReferenceTests
 {
