@@ -57,8 +57,8 @@ public sealed partial class MetricNameTests
 
         // etcd keeps 5,000 entries before its snapshot.
         PutRequest put = new() { Key = ByteString.CopyFromUtf8("a") };
-        await Parallel.ForAsync(0, 5500, new ParallelOptions { MaxDegreeOfParallelism = 50 }, async (_, _) =>
-            await leader.Grpc.CallAsync(EtcdMethods.Put, put.ToByteArray()));
+        await Parallel.ForAsync(0, 5500, new ParallelOptions { MaxDegreeOfParallelism = 50 }, async (_, cancellationToken) =>
+            await leader.Grpc.CallAsync(EtcdMethods.Put, put.ToByteArray(), cancellationToken));
         await follower.RestartAsync();
         await MetricsPage.UntilAsync(leader, "etcd_network_snapshot_send_success", count => count > 0);
         await MetricsPage.UntilAsync(follower, "etcd_network_snapshot_receive_success", count => count > 0);
