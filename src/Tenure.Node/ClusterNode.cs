@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
@@ -28,16 +27,12 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     /// <summary>How long a stop waits for the disk. Everything that was acknowledged is durable already.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>A watcher that is more revisions behind is slow. etcd buffers so many responses before it says the same.</summary>
-    private const int MaxWatcherLag = 128;
-
     private readonly NodeOptions _options;
     private readonly NodeLoop _loop;
     private readonly TcpPeerNetwork? _network;
     private readonly DirectoryDisk _disk;
     private readonly TimeProvider _time;
     private readonly SharedReads _reads;
-    private readonly ConcurrentDictionary<Watching, IWatcher> _watchers = [];
     private ulong _lastNumber;
     private Task<bool>? _handOver;
     private Task? _disconnected;
@@ -53,6 +48,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     {
         (_options, _loop, _network, _disk, _time, _lastNumber) = (options, loop, network, disk, time, firstNumber);
         _reads = new SharedReads(RequestRootAsync);
+        Watchers = new OpenWatchers(loop);
         Integrity = new IntegrityMonitor(this, loop, (peer, version) => network?.Knows(peer, version) ?? false, time, logger);
         loop.IntegrityEffect += Integrity.CarryOut;
         loop.IsDifferent = () => Integrity.IsDifferent;
@@ -84,7 +80,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
 
     public required SnapshotFileCounts SnapshotFiles { get; init; }
 
-    public int WatcherCount => _watchers.Count;
+    public OpenWatchers Watchers { get; }
 
     public int PendingProposals => _loop.Core.PendingProposals;
 
@@ -262,20 +258,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         return await change.WaitAsync(cancellationToken);
     }
 
-    public IDisposable Watch(KeyRange range, IWatcher watcher, bool seesPast = false)
-    {
-        _loop.Post(new WatchAdded(range, watcher, seesPast));
-        Watching watching = new(this, range);
-        _watchers[watching] = watcher;
-        return watching;
-    }
-
-    /// <summary>Visits all watchers, so that delivering events need not count anything.</summary>
-    public int CountSlowWatchers()
-    {
-        Revision recent = new(Root.Revision.Value - MaxWatcherLag);
-        return _watchers.Count(each => each.Value.IsBehind(recent));
-    }
+    public IDisposable Watch(KeyRange range, IWatcher watcher, bool seesPast = false) => Watchers.Add(range, watcher, seesPast);
 
     /// <summary>
     /// Hands the leadership over, if this member has it, and waits until the successor serves requests. Call this before
@@ -492,13 +475,5 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     {
         await _loop.FilesClosed;
         _disk.Dispose();
-    }
-
-    private sealed class Watching(ClusterNode node, KeyRange range) : IDisposable
-    {
-        public void Dispose()
-        {
-            if (node._watchers.TryRemove(this, out IWatcher? watcher)) node._loop.Post(new WatchRemoved(range, watcher));
-        }
     }
 }

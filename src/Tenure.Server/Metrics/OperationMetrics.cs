@@ -36,8 +36,8 @@ internal sealed class OperationMetrics(ClusterNode node, WatchCounts watches)
     private void WriteWatches(MetricsText text)
     {
         text.Gauge("etcd_debugging_mvcc_watch_stream_total", "How many Watch calls are open at this member.", watches.Streams);
-        text.Gauge("etcd_debugging_mvcc_watcher_total", "How many watches this member serves.", node.WatcherCount);
-        text.Gauge("etcd_debugging_mvcc_slow_watcher_total", "How many of them are far behind the store.", node.CountSlowWatchers());
+        text.Gauge("etcd_debugging_mvcc_watcher_total", "How many watches this member serves.", node.Watchers.Count);
+        text.Gauge("etcd_debugging_mvcc_slow_watcher_total", "How many of them are far behind the store.", node.Watchers.CountSlow());
         text.Counter("etcd_debugging_mvcc_events_total", "How many events this member has sent in Watch calls.", watches.Events);
     }
 }
