@@ -48,9 +48,11 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     {
         (_options, _loop, _network, _disk, _time, _lastNumber) = (options, loop, network, disk, time, firstNumber);
         _reads = new SharedReads(RequestRootAsync);
+        Watchers = new OpenWatchers(loop);
         Integrity = new IntegrityMonitor(this, loop, (peer, version) => network?.Knows(peer, version) ?? false, time, logger);
         loop.IntegrityEffect += Integrity.CarryOut;
         loop.IsDifferent = () => Integrity.IsDifferent;
+        Operations.Compacted = Observer.Compacted;
     }
 
     /// <inheritdoc cref="NodeLoop.StatusChanged"/>
@@ -71,6 +73,14 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     public NodeObserver Observer => _loop.Observer;
 
     public IntegrityMonitor Integrity { get; }
+
+    public OperationCounts Operations => _loop.Core.Outbox.Operations;
+
+    public Transfers SentSnapshots => _loop.Core.Outbox.SentSnapshots;
+
+    public required SnapshotFileCounts SnapshotFiles { get; init; }
+
+    public OpenWatchers Watchers { get; }
 
     public int PendingProposals => _loop.Core.PendingProposals;
 
@@ -248,11 +258,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         return await change.WaitAsync(cancellationToken);
     }
 
-    public IDisposable Watch(KeyRange range, IWatcher watcher, bool seesPast = false)
-    {
-        _loop.Post(new WatchAdded(range, watcher, seesPast));
-        return new Watching(this, range, watcher);
-    }
+    public IDisposable Watch(KeyRange range, IWatcher watcher, bool seesPast = false) => Watchers.Add(range, watcher, seesPast);
 
     /// <summary>
     /// Hands the leadership over, if this member has it, and waits until the successor serves requests. Call this before
@@ -309,7 +315,10 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
 
         // The numbers must differ from those before a restart, because old entries with those numbers may still be
         // applied.
-        var node = new ClusterNode(options, loop, network, disk, time, logger, firstNumber: (ulong)Random.Shared.NextInt64());
+        var node = new ClusterNode(options, loop, network, disk, time, logger, firstNumber: (ulong)Random.Shared.NextInt64())
+        {
+            SnapshotFiles = storage.Snapshots.Counts,
+        };
         node.HasDefaultQuota = QuotaMark.IsIn(disk);
         bool isFirstRun = QuotaMark.IsFirstRun(storage);
         if (isFirstRun && !options.IsJoining) node.ChooseQuota();
@@ -466,15 +475,5 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     {
         await _loop.FilesClosed;
         _disk.Dispose();
-    }
-
-    private sealed class Watching(ClusterNode node, KeyRange range, IWatcher watcher) : IDisposable
-    {
-        private int _isOver;
-
-        public void Dispose()
-        {
-            if (Interlocked.Exchange(ref _isOver, 1) == 0) node._loop.Post(new WatchRemoved(range, watcher));
-        }
     }
 }
