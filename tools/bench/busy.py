@@ -11,6 +11,8 @@ cluster. It needs root, ip and tc, and runs in network namespaces of its own. Th
   delete                 one request deletes a million keys, and another compacts them
   revoke                 the same, but the keys go with their lease
   delete-watched         the same as delete, with 100 watches of other prefixes at each member, and one of these keys
+  transaction            one request of 20 MB puts a million keys
+  leases                 the leadership moves once, and the successor inherits a million leases
   bytes-written          25,000 puts of 500 bytes into a store of 300 MB, with kubeadm's --snapshot-count=10000
 """
 import argparse
@@ -312,6 +314,32 @@ async def remove_keys(cluster, server, by_lease=False, is_watched=False):
     return await beside_renewals(cluster, renewers, 0.2, load)
 
 
+async def put_keys_at_once(cluster, server):
+    async def load():
+        await asyncio.sleep(1)
+        return {"the request, s": await grpc.timed(client.call(f"{KV}Txn", request))}
+
+    renewers, (client,) = await prepare(cluster, f"{server} --max-txn-ops {options.keys} --max-request-bytes {32 << 20}", 1)
+    request = b"".join(field(2, field(2, field(1, b"events/%07d" % number))) for number in range(options.keys))
+    return await beside_renewals(cluster, renewers, 0.2, load)
+
+
+async def inherit_leases(cluster, server):
+    async def load():
+        await asyncio.sleep(1)
+        successor = parse(parse(await renewers[cluster.follower].call("etcdserverpb.Maintenance/Status", b""))[1])[2]
+        await renewers[cluster.leader].call("etcdserverpb.Maintenance/MoveLeader", field(1, successor))
+        await asyncio.sleep(5)
+        return {}
+
+    renewers, _ = await prepare(cluster, server, 0)
+    for _ in range(0, options.keys, 1000):
+        with contextlib.closing(await cluster.connect(cluster.leader)) as client:
+            await grpc.grant(client, 1000)
+    await asyncio.sleep(5)
+    return await beside_renewals(cluster, renewers, 0.2, load)
+
+
 async def count_bytes_written(cluster, server, puts=25_000):
     async def settled():
         last = -math.inf
@@ -340,6 +368,8 @@ SCENARIOS = {
     "delete": (remove_keys,),
     "revoke": (remove_keys, True),
     "delete-watched": (remove_keys, False, True),
+    "transaction": (put_keys_at_once,),
+    "leases": (inherit_leases,),
     "bytes-written": (count_bytes_written,),
 }
 
@@ -373,7 +403,7 @@ if __name__ == "__main__":
     parser.add_argument("--value-kib", type=int, default=64, metavar="KIB", help="the size of an imported value (64)")
     parser.add_argument("--writers", type=int, help="concurrent puts of an import (enough for two seconds of the link)")
     parser.add_argument("--streams", type=int, default=200, help="the streams that share the watches (200)")
-    parser.add_argument("--keys", type=int, default=1_000_000, help="the keys that are deleted, in whole thousands (1,000,000)")
+    parser.add_argument("--keys", type=int, default=1_000_000, help="the keys or leases of a large request, a multiple of 1,000 (1,000,000)")
     parser.add_argument("--stored-mb", type=int, default=300, metavar="MB", help="the size of the store for bytes-written (300)")
     parser.add_argument("--follower", action="store_true", help="import or watch through a follower, the slow one if there is one")
     parser.add_argument("--users", action="store_true", help="import or watch with users enabled, as root")

@@ -18,7 +18,7 @@ internal sealed class AppliedState
 {
     private readonly StoreMachine _store = new();
     private volatile MemberTable _members;
-    private CommandResult? _longResult;
+    private AppliedCommand? _executed;
 
     public AppliedState(NodeSnapshot snapshot)
     {
@@ -47,7 +47,10 @@ internal sealed class AppliedState
     public LongEntry? LongEntry { get; private set; }
 
     /// <summary>Whether the next entry must wait for the thread of a <see cref="LongEntry"/>.</summary>
-    public bool IsBusy => LongEntry is not null && _longResult is null;
+    public bool IsBusy => LongEntry is not null && _executed is null;
+
+    public static Command CommandOf(in Entry entry, in Envelope envelope) =>
+        CommandCodec.TryRead(envelope.Content, out Command? command, out string? reason) ? command : throw Unreadable(entry, reason);
 
     /// <summary>Returns the whole state for a snapshot.</summary>
     public NodeSnapshot Capture() => new(Last, Members.ToBytes(), Root);
@@ -73,7 +76,7 @@ internal sealed class AppliedState
         return applied;
     }
 
-    public void Executed(CommandResult result) => _longResult = result;
+    public void Executed(AppliedCommand command) => _executed = command;
 
     /// <summary>Replaces the whole state by a snapshot.</summary>
     public void Restore(NodeSnapshot snapshot)
@@ -106,12 +109,7 @@ internal sealed class AppliedState
         switch (envelope.Kind)
         {
             case EnvelopeKind.StoreCommand:
-                if (!CommandCodec.TryRead(envelope.Content, out Command? command, out string? reason)) throw Unreadable(entry, reason);
-                Command requested = command is CallerCommand called ? called.Command : command;
-                // Wake the watchers before the changes can be forgotten.
-                if (requested is CompactCommand) Watchers.Wake(Root);
-                CommandResult? result = Stage(command, requested, isFromLeader: envelope.Number == Envelope.NoResponse);
-                return result is null ? null : new AppliedCommand(envelope.Origin, envelope.Number, requested, result);
+                return LongEntry is null ? ApplyCommand(entry, envelope) : EndLongEntry();
             case EnvelopeKind.MemberAttributes:
                 var from = new ByteReader(envelope.Content);
                 MemberAttributes? attributes = MemberAttributes.TryRead(ref from, out NodeId member);
@@ -123,23 +121,34 @@ internal sealed class AppliedState
         }
     }
 
-    /// <summary>Returns null if the command has become a <see cref="LongEntry"/>.</summary>
-    private CommandResult? Stage(Command command, Command requested, bool isFromLeader)
+    /// <summary>Returns null if the entry has become a <see cref="LongEntry"/>.</summary>
+    private AppliedCommand? ApplyCommand(in Entry entry, in Envelope envelope)
     {
-        if (_longResult is { } result)
-        {
-            (LongEntry, _longResult) = (null, null);
-            _store.Executed();
-            _store.Publish();
-            return result;
-        }
-
+        if (MaxCost is not null && entry.Data.Length > LongEntry.MinBytes) return BeginLongEntry(entry, envelope);
+        Command command = CommandOf(entry, envelope);
+        Command requested = command.WithoutCaller();
         // The published root lacks only the short entries of this batch, whose keys are too few to matter.
-        bool isLong = MaxCost is { } max && PublishedRoot.ApplyCost(requested, max) > max;
-        if (!isLong) return _store.Stage(command, isFromLeader);
+        if (MaxCost is { } max && PublishedRoot.ApplyCost(requested, max) > max) return BeginLongEntry(entry, envelope);
+
+        // Wake the watchers before the changes can be forgotten.
+        if (requested is CompactCommand) Watchers.Wake(Root);
+        return new AppliedCommand(envelope.Origin, envelope.Number, requested, _store.Stage(command, envelope.IsFromLeader));
+    }
+
+    private AppliedCommand? BeginLongEntry(in Entry entry, in Envelope envelope)
+    {
         _store.Publish();
-        LongEntry = new LongEntry(_store, command, isFromLeader);
+        LongEntry = new LongEntry(_store, entry, envelope);
         return null;
+    }
+
+    private AppliedCommand? EndLongEntry()
+    {
+        AppliedCommand? executed = _executed;
+        (LongEntry, _executed) = (null, null);
+        _store.Executed();
+        _store.Publish();
+        return executed;
     }
 
     /// <summary>

@@ -81,7 +81,8 @@ internal sealed class ApplyQueue
         if (_examined == _last) return;
         foreach (Entry entry in _entries.Where(entry => entry.Index > _examined))
         {
-            Command? command = CommandOf(entry);
+            // Only an operation on keys can be too long to parse here.
+            Command? command = entry.Data.Length > LongEntry.MinBytes ? new DeleteRangeCommand(KeyRange.All) : CommandOf(entry);
             if (command is LeaseGrantCommand grant) _leases[grant.Lease] = entry.Index;
             if (command is LeaseRevokeCommand revoke) _leases[revoke.Lease] = entry.Index;
             if (command is AccessCommand || entry.Kind == EntryKind.Configuration) _lastRuleChange = entry.Index;
@@ -114,6 +115,6 @@ internal sealed class ApplyQueue
     {
         if (entry.Kind != EntryKind.Command || !Envelope.TryOpen(entry.Data, out Envelope envelope)) return null;
         if (envelope.Kind != EnvelopeKind.StoreCommand || !CommandCodec.TryRead(envelope.Content, out Command? command, out _)) return null;
-        return command is CallerCommand called ? called.Command : command;
+        return command.WithoutCaller();
     }
 }

@@ -22,6 +22,9 @@ internal readonly record struct Envelope(EnvelopeKind Kind, NodeId Origin, ulong
     /// <summary>The number of a proposal without a waiting client.</summary>
     public const ulong NoResponse = 0;
 
+    /// <summary>Whether a leader has proposed it for itself.</summary>
+    public bool IsFromLeader => Number == NoResponse;
+
     /// <summary>Returns the envelope in an array of its exact length, because the log counts that length and keeps the array.</summary>
     public static ReadOnlyMemory<byte> Seal(EnvelopeKind kind, NodeId origin, ulong number, Action<IBufferWriter<byte>> content)
     {

@@ -42,15 +42,9 @@ internal sealed class NodeCore
     private readonly ProposalRouter _router;
     private readonly IntegrityChecks _integrity;
     private readonly TimeoutHandler? _timeouts;
-    private readonly LogIndex _lastRecovered;
+    private readonly EntryApplier _applier;
     private MonotonicTime _handlersDue = MonotonicTime.Never;
     private MonotonicTime _settledAt;
-
-    /// <summary>When the present <see cref="LongEntry"/> began, or this member's leadership if that is later.</summary>
-    private MonotonicTime _longEntrySince;
-
-    /// <summary>Whether the present batch has used its time for applying entries.</summary>
-    private bool _isBatchOver;
 
     /// <param name="options">The options for the protocol.</param>
     /// <param name="policy">The rules for taking snapshots.</param>
@@ -73,7 +67,6 @@ internal sealed class NodeCore
         (NodeSnapshot snapshot, RecoveredLog recovered) = (storage.Snapshot, storage.Recovered);
         Invariant.Holds(recovered.Base == snapshot.Last);
         _options = options;
-        _lastRecovered = recovered.Next.Previous;
         _proposals = new ProposalHandler(maxProposalBytes, Outbox.Incidents.Add);
         _applied = new AppliedState(snapshot) { MaxCost = LongEntry.MinCost };
         var start = new LogBase(snapshot.Last, Members.Configuration);
@@ -89,6 +82,8 @@ internal sealed class NodeCore
         _router = new ProposalRouter(_raft, _effects, _proposals, _snapshots, Outbox, maxProposalBytes);
         _defragments = new DefragmentHandler(_snapshots);
         _integrity = new IntegrityChecks(hashChecks ?? HashCheckOptions.Off, options, _raft, _applied, _reads, Outbox, now);
+        _applier = new EntryApplier(
+            _raft, _applied, _unapplied, _proposals, _leases, _snapshots, _integrity, Outbox, lastRecovered: recovered.Next.Previous);
         if (options.Tuning is { } tuning) _timeouts = new TimeoutHandler(_raft, options, tuning, Outbox, now);
         Outbox.Peers = _raft.Peers;
         // The protocol may send this snapshot at once. Tasks are done in order, so its file exists before it is read.
@@ -107,13 +102,13 @@ internal sealed class NodeCore
     /// Called after each applied entry. If it returns true, the rest waits for the next batch, so that heartbeats and renewals
     /// get their turn.
     /// </summary>
-    public Func<bool> IsBatchOver { private get; init; } = () => false;
+    public Func<bool> IsBatchOver { init => _applier.IsBatchOver = value; }
 
     /// <inheritdoc cref="AppliedState.MaxCost"/>
     public int MaxCost { init => _applied.MaxCost = value; }
 
     /// <summary>Whether the next batch can go on applying committed entries. That batch should get only urgent events.</summary>
-    public bool IsApplying => !_unapplied.IsEmpty && !_applied.IsBusy;
+    public bool IsApplying => _applier.IsApplying;
 
     /// <summary>Changes of the role, the term or the leader since the driver last cleared this list.</summary>
     public List<RoleChange> RoleChanges { get; } = [];
@@ -162,9 +157,6 @@ internal sealed class NodeCore
     public bool WasCurrent => _reads.WasCurrent;
 
     private bool IsLeader => _raft.Role == Role.Leader;
-
-    /// <summary>A leader that applies nothing lets no lease expire, and knows no new one.</summary>
-    private bool LeadsWithoutApplying => IsLeader && _settledAt - _longEntrySince >= _applied.LongEntry?.Timeout;
 
     public NodeStatus ToStatus(ulong clusterId, long logBytes) => new(clusterId, Id, Role, Term, Leader, Commit, Applied, logBytes)
     {
@@ -229,7 +221,7 @@ internal sealed class NodeCore
                 _applied.Watchers.Remove(removed.Range, removed.Watcher);
                 break;
             case LongEntryExecuted executed:
-                _applied.Executed(executed.Result);
+                _applied.Executed(executed.Command);
                 break;
             case SnapshotResult result:
                 _disk.SnapshotTaskEnded();
@@ -277,7 +269,8 @@ internal sealed class NodeCore
     /// </summary>
     public void Settle(MonotonicTime now)
     {
-        (_settledAt, _isBatchOver) = (now, false);
+        _settledAt = now;
+        _applier.BeginBatch();
         _leases.Advance(now);
         _timeouts?.Tune(now);
         if (_raft.NextDeadline <= now) _raft.Tick(now, _effects);
@@ -324,7 +317,7 @@ internal sealed class NodeCore
     private void CheckDisk(MonotonicTime now)
     {
         _disk.Advance(now, blocksWrites: IsLeader && !_snapshots.HasRoomForProposals);
-        _transfers.HandOverIf(_disk.MustHandOver || LeadsWithoutApplying, now);
+        _transfers.HandOverIf(_disk.MustHandOver || _applier.MustHandOver(now), now);
         if (_disk.IsSnapshotOverdue) _snapshots.FailAll(NodeFailure.TimedOut);
         if (!_disk.IsLeftBehind) return;
         _proposals.RefuseUnsent();
@@ -411,7 +404,7 @@ internal sealed class NodeCore
     private bool CarryOut(MonotonicTime now)
     {
         bool isNews = _effects.RoleChanges.Count > 0 || _effects.Committed.Count > 0 || _effects.Reads.Count > 0
-            || _effects.Restore is not null || (IsApplying && !_isBatchOver);
+            || _effects.Restore is not null || _applier.HasWork;
         Outbox.Writes.AddRange(_effects.Writes);
         foreach (Send send in _effects.Sends) Send(send, now);
         foreach (LostLog lost in _effects.LostLogs) _integrity.Report(lost);
@@ -425,7 +418,7 @@ internal sealed class NodeCore
 
         foreach (RoleChange change in changes) Became(change, now);
         if (restore is not null) Restore(restore);
-        Apply(now);
+        _applier.Apply(now);
         foreach (ReadOutcome outcome in outcomes)
         {
             if (outcome.Index > Applied) _reads.FinishEarly(outcome.Read, now);
@@ -453,7 +446,7 @@ internal sealed class NodeCore
         RoleChanges.Add(change);
         _timeouts?.Became(change);
         if (change.Role != Role.Leader) _snapshots.StopSending();
-        _longEntrySince = now;
+        _applier.RoleChanged(now);
         _reads.Release();
         _proposals.RestartQueues();
         _leases.Became(change);
@@ -469,50 +462,5 @@ internal sealed class NodeCore
         _applied.Restore(_snapshots.Take(installed));
         _proposals.Restored(installed.Last.Term);
         Outbox.Restored = installed.Last;
-    }
-
-    private void Apply(MonotonicTime now)
-    {
-        if (!IsApplying || _isBatchOver) return;
-        while (IsApplying && !_isBatchOver)
-        {
-            // Before the restart, the sweep had time between these entries. Without it they may not fit into memory.
-            bool sweepsFirst = Applied <= _lastRecovered && _applied.LongEntry is null;
-            if (!sweepsFirst || !_applied.Sweep(DefragmentHandler.StepsInBatch)) Apply(_unapplied.First, now);
-            _isBatchOver = IsBatchOver();
-        }
-
-        // The whole batch shares one root. It is published first, because a client may read its write as soon as it has the response.
-        StoreRoot root = _applied.Root;
-        _proposals.Respond(_raft.SyncTime, now);
-        _applied.Watchers.Wake(root);
-    }
-
-    private void Apply(in Entry entry, MonotonicTime now)
-    {
-        AppliedCommand? command = _applied.Apply(entry);
-        if (_applied.IsBusy)
-        {
-            Outbox.LongEntry = _applied.LongEntry;
-            _longEntrySince = now;
-            return;
-        }
-
-        _unapplied.RemoveFirst();
-        _proposals.EntryApplied(entry.Term);
-        if (command is not null) NoteApplied(command.Value, now);
-        _leases.Applied(entry, now);
-        _snapshots.Applied(entry);
-        _integrity.Applied();
-    }
-
-    private void NoteApplied(AppliedCommand applied, MonotonicTime now)
-    {
-        _leases.Applied(applied, now);
-        // A restart applies old entries again, which would look like a burst of writes.
-        if (Applied > _lastRecovered) Outbox.Operations.Applied(applied, _raft.Id);
-        if (applied is { Result: TransactionResult { Succeeded: false }, Command: TransactionCommand refused })
-            Outbox.RefusedTransactions.Add(refused);
-        if (applied.Origin == _raft.Id) _proposals.Applied(applied.Number, applied.Result);
     }
 }

@@ -29,7 +29,7 @@ internal sealed record WatchAdded(KeyRange Range, IWatcher Watcher, bool SeesPas
 internal sealed record WatchRemoved(KeyRange Range, IWatcher Watcher) : NodeEvent;
 
 /// <summary>The result of a <see cref="LongEntry"/>.</summary>
-internal sealed record LongEntryExecuted(CommandResult Result) : NodeEvent;
+internal sealed record LongEntryExecuted(AppliedCommand Command) : NodeEvent;
 
 /// <summary>The result of a <see cref="SnapshotTask"/>.</summary>
 internal abstract record SnapshotResult : NodeEvent;

@@ -1,5 +1,6 @@
 using Tenure.Dashboard;
 using Tenure.Node;
+using Tenure.Server.Responses;
 using Tenure.Store;
 
 namespace Tenure.Server.Dashboard;
@@ -54,11 +55,17 @@ internal sealed class StoreWatch : IAsyncDisposable
         StoreRoot root = await CatchUpAsync();
         _node.TransactionRefused += RefusedWrites.Inspect;
         Since = _time.GetUtcNow();
-        Elections.Restart(root, Since.Value);
-        Revision next = root.Revision.Next;
+        Revision next = await ScanRunner.Background.RunAsync(HasManyKeys(root), () => Restart(root, Since.Value), _stop.Token);
         using PeriodicTimer timer = new(Interval, _time);
-        while (await timer.WaitForNextTickAsync(_stop.Token)) next = Note(next);
+        while (await timer.WaitForNextTickAsync(_stop.Token)) next = await NoteAsync(_node.Root, next);
     }
+
+    private static bool HasManyKeys(StoreRoot root) => root.AttachedKeyCount > ScanRunner.MaxInlineCost;
+
+    /// <summary>Notes the changes from a revision on. Returns the revision with which to continue.</summary>
+    private ValueTask<Revision> NoteAsync(StoreRoot root, Revision next) => next < root.CompactRevision
+        ? ScanRunner.Background.RunAsync(HasManyKeys(root), () => Restart(root, _time.GetUtcNow()), _stop.Token)
+        : ScanRunner.Background.RunAsync(root.HasMoreChanges(next, ScanRunner.MaxInlineCost), () => Note(root, next), _stop.Token);
 
     private async Task<StoreRoot> CatchUpAsync()
     {
@@ -76,17 +83,15 @@ internal sealed class StoreWatch : IAsyncDisposable
         }
     }
 
-    /// <summary>Notes the changes from a revision on. Returns the revision with which to continue.</summary>
-    private Revision Note(Revision next)
+    private Revision Restart(StoreRoot root, DateTimeOffset now)
     {
-        StoreRoot root = _node.Root;
-        DateTimeOffset now = _time.GetUtcNow();
-        if (next < root.CompactRevision)
-        {
-            Elections.Restart(root, now);
-            return root.Revision.Next;
-        }
+        Elections.Restart(root, now);
+        return root.Revision.Next;
+    }
 
+    private Revision Note(StoreRoot root, Revision next)
+    {
+        DateTimeOffset now = _time.GetUtcNow();
         foreach (KeyValue change in root.AllChanges(next))
         {
             if (change.ModRevision < next || !ElectionBook.MayConcern(change)) continue;

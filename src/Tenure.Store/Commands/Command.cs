@@ -6,6 +6,9 @@ namespace Tenure.Store;
 /// </summary>
 internal abstract record Command
 {
+    /// <summary>What was requested.</summary>
+    public Command WithoutCaller() => this is CallerCommand called ? called.Command : this;
+
     /// <summary>Whether it only stores data, as an import does. Elections and locks use leases, comparisons and deletions.</summary>
     public bool IsPlainPut() => this switch
     {

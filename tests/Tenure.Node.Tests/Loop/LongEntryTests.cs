@@ -37,6 +37,7 @@ public sealed class LongEntryTests
     {
         ["in the long entry"] = [new DeleteRangeCommand(KeyRange.All)],
         ["in a transaction"] = [Deletion, new TransactionCommand([], [new DeleteRangeCommand(KeyRange.Single(OwnKey))], [])],
+        ["in an entry with megabytes"] = [new TransactionCommand([], [Megabytes(), new DeleteRangeCommand(KeyRange.Single(OwnKey))], [])],
         ["with its lease"] = [Deletion, new LeaseRevokeCommand(Held)],
         ["with its next lease"] = [Deletion, new PutCommand(OwnKey, default) { Lease = Large }, new LeaseRevokeCommand(Large)],
     };
@@ -93,6 +94,16 @@ public sealed class LongEntryTests
         _cluster.Run(TimeSpan.FromMilliseconds(100));
 
         _leader.Root.AttachedKeyCount.ShouldBeGreaterThanOrEqualTo(Keys);
+    }
+
+    [Fact]
+    public void An_entry_with_megabytes_is_long_and_delays_no_renewal()
+    {
+        _cluster.StuckAppliers.Add(_leader.Id);
+        Commit(Megabytes());
+
+        Promptly(Renewal).Found.ShouldNotBeNull();
+        _leader.Applied.ShouldBeLessThan(_follower.Applied);
     }
 
     [Theory]
@@ -207,6 +218,8 @@ public sealed class LongEntryTests
     }
 
     private static PutCommand Put(string key) => new(Bytes.Utf8(key), default);
+
+    private static PutCommand Megabytes() => Put("large") with { Value = new(new byte[LongEntry.MinBytes]) };
 
     private static TransactionCommand Creation() =>
         new([], [.. Enumerable.Range(0, Keys).Select(key => Put($"many/{key}") with { Lease = Large })], []);
