@@ -74,12 +74,12 @@ internal sealed class StoreRoot
     /// </summary>
     public int ApplyCost(Command command, int max)
     {
-        if (command is DeleteRangeCommand delete) return _keyspace.ScanCost(delete.Range, max);
+        if (command is DeleteRangeCommand delete) return Math.Max(1, _keyspace.ScanCost(delete.Range, max));
         if (command is LeaseRevokeCommand revoke) return _leases.ScanKeysOf(revoke.Lease).Take(max + 1).Count();
         if (command is not TransactionCommand transaction) return 1;
         int cost = 0;
         for (int i = 0; i < transaction.Comparisons.Count && cost <= max; i++)
-            cost += _keyspace.ScanCost(transaction.Comparisons[i].Range, max - cost);
+            cost += Math.Max(1, _keyspace.ScanCost(transaction.Comparisons[i].Range, max - cost));
         for (int i = 0; i < transaction.Success.Count && cost <= max; i++) cost += ApplyCost(transaction.Success[i], max - cost);
         for (int i = 0; i < transaction.Failure.Count && cost <= max; i++) cost += ApplyCost(transaction.Failure[i], max - cost);
         return cost;

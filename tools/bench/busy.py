@@ -11,7 +11,6 @@ cluster. It needs root, ip and tc, and runs in network namespaces of its own. Th
   delete                 one request deletes a million keys, and another compacts them
   revoke                 the same, but the keys go with their lease
   delete-watched         the same as delete, with 100 watches of other prefixes at each member, and one of these keys
-  transaction            one request of 20 MB puts a million keys
   leases                 the leadership moves once, and the successor inherits a million leases
   bytes-written          25,000 puts of 500 bytes into a store of 300 MB, with kubeadm's --snapshot-count=10000
 """
@@ -314,16 +313,6 @@ async def remove_keys(cluster, server, by_lease=False, is_watched=False):
     return await beside_renewals(cluster, renewers, 0.2, load)
 
 
-async def put_keys_at_once(cluster, server):
-    async def load():
-        await asyncio.sleep(1)
-        return {"the request, s": await grpc.timed(client.call(f"{KV}Txn", request))}
-
-    renewers, (client,) = await prepare(cluster, f"{server} --max-txn-ops {options.keys} --max-request-bytes {32 << 20}", 1)
-    request = b"".join(field(2, field(2, field(1, b"events/%07d" % number))) for number in range(options.keys))
-    return await beside_renewals(cluster, renewers, 0.2, load)
-
-
 async def inherit_leases(cluster, server):
     async def load():
         await asyncio.sleep(1)
@@ -368,7 +357,6 @@ SCENARIOS = {
     "delete": (remove_keys,),
     "revoke": (remove_keys, True),
     "delete-watched": (remove_keys, False, True),
-    "transaction": (put_keys_at_once,),
     "leases": (inherit_leases,),
     "bytes-written": (count_bytes_written,),
 }

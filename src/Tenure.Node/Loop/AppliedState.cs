@@ -49,9 +49,6 @@ internal sealed class AppliedState
     /// <summary>Whether the next entry must wait for the thread of a <see cref="LongEntry"/>.</summary>
     public bool IsBusy => LongEntry is not null && _executed is null;
 
-    public static Command CommandOf(in Entry entry, in Envelope envelope) =>
-        CommandCodec.TryRead(envelope.Content, out Command? command, out string? reason) ? command : throw Unreadable(entry, reason);
-
     /// <summary>Returns the whole state for a snapshot.</summary>
     public NodeSnapshot Capture() => new(Last, Members.ToBytes(), Root);
 
@@ -124,22 +121,19 @@ internal sealed class AppliedState
     /// <summary>Returns null if the entry has become a <see cref="LongEntry"/>.</summary>
     private AppliedCommand? ApplyCommand(in Entry entry, in Envelope envelope)
     {
-        if (MaxCost is not null && entry.Data.Length > LongEntry.MinBytes) return BeginLongEntry(entry, envelope);
-        Command command = CommandOf(entry, envelope);
+        if (!CommandCodec.TryRead(envelope.Content, out Command? command, out string? reason)) throw Unreadable(entry, reason);
         Command requested = command.WithoutCaller();
         // The published root lacks only the short entries of this batch, whose keys are too few to matter.
-        if (MaxCost is { } max && PublishedRoot.ApplyCost(requested, max) > max) return BeginLongEntry(entry, envelope);
+        if (MaxCost is { } max && PublishedRoot.ApplyCost(requested, max) > max)
+        {
+            _store.Publish();
+            LongEntry = new LongEntry(_store, envelope, command);
+            return null;
+        }
 
         // Wake the watchers before the changes can be forgotten.
         if (requested is CompactCommand) Watchers.Wake(Root);
         return new AppliedCommand(envelope.Origin, envelope.Number, requested, _store.Stage(command, envelope.IsFromLeader));
-    }
-
-    private AppliedCommand? BeginLongEntry(in Entry entry, in Envelope envelope)
-    {
-        _store.Publish();
-        LongEntry = new LongEntry(_store, entry, envelope);
-        return null;
     }
 
     private AppliedCommand? EndLongEntry()

@@ -81,8 +81,7 @@ internal sealed class ApplyQueue
         if (_examined == _last) return;
         foreach (Entry entry in _entries.Where(entry => entry.Index > _examined))
         {
-            // Only an operation on keys can be too long to parse here.
-            Command? command = entry.Data.Length > LongEntry.MinBytes ? new DeleteRangeCommand(KeyRange.All) : CommandOf(entry);
+            Command? command = CommandOf(entry);
             if (command is LeaseGrantCommand grant) _leases[grant.Lease] = entry.Index;
             if (command is LeaseRevokeCommand revoke) _leases[revoke.Lease] = entry.Index;
             if (command is AccessCommand || entry.Kind == EntryKind.Configuration) _lastRuleChange = entry.Index;

@@ -1,19 +1,15 @@
-using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Loop;
 
 /// <summary>
-/// A committed command that takes so long that it would delay heartbeats and renewals. Another thread executes it, and has
-/// the store to itself until the loop gets the result (ADR 90). Everybody else reads the root from before it.
+/// A committed command that visits so many keys that it would delay heartbeats and renewals. Another thread executes it,
+/// and has the store to itself until the loop gets the result (ADR 90). Everybody else reads the root from before it.
 /// </summary>
-internal sealed class LongEntry(StoreMachine store, Entry entry, Envelope envelope)
+internal sealed class LongEntry(StoreMachine store, Envelope envelope, Command command)
 {
     /// <summary>A command that visits more keys is long. So many take a few milliseconds, and starting a thread far less.</summary>
     public const int MinCost = 2048;
-
-    /// <summary>A longer entry is not even parsed in the loop. By default, no request is that long.</summary>
-    public const int MinBytes = 2 << 20;
 
     /// <summary>An entry gets this time, and one second more for each <see cref="BytesPerSecond"/> of the store.</summary>
     public static readonly TimeSpan BaseTimeout = TimeSpan.FromSeconds(10);
@@ -26,7 +22,6 @@ internal sealed class LongEntry(StoreMachine store, Entry entry, Envelope envelo
     /// <summary>Executes the command, and returns the event for the loop. Call it once, outside the loop.</summary>
     public NodeEvent Execute()
     {
-        Command command = AppliedState.CommandOf(entry, envelope);
         CommandResult result = store.Execute(command, envelope.IsFromLeader);
         return new LongEntryExecuted(new AppliedCommand(envelope.Origin, envelope.Number, command.WithoutCaller(), result));
     }

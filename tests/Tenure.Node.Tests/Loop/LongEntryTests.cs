@@ -31,13 +31,14 @@ public sealed class LongEntryTests
         ["transaction that compares"] = new TransactionCommand(
             [new Comparison(Many, ComparisonTarget.Version, ComparisonOperator.Equal, 1, default)], [Put("other")], []),
         ["transaction that puts"] = Creation(),
+        ["transaction of empty ranges"] = new TransactionCommand(
+            [], [.. Enumerable.Repeat(new DeleteRangeCommand(KeyRange.Prefix(Bytes.Utf8("none"))), Keys), Put("other")], []),
     };
 
     private static readonly Dictionary<string, Command[]> EndsOfTheKey = new()
     {
         ["in the long entry"] = [new DeleteRangeCommand(KeyRange.All)],
         ["in a transaction"] = [Deletion, new TransactionCommand([], [new DeleteRangeCommand(KeyRange.Single(OwnKey))], [])],
-        ["in an entry with megabytes"] = [new TransactionCommand([], [Megabytes(), new DeleteRangeCommand(KeyRange.Single(OwnKey))], [])],
         ["with its lease"] = [Deletion, new LeaseRevokeCommand(Held)],
         ["with its next lease"] = [Deletion, new PutCommand(OwnKey, default) { Lease = Large }, new LeaseRevokeCommand(Large)],
     };
@@ -94,16 +95,6 @@ public sealed class LongEntryTests
         _cluster.Run(TimeSpan.FromMilliseconds(100));
 
         _leader.Root.AttachedKeyCount.ShouldBeGreaterThanOrEqualTo(Keys);
-    }
-
-    [Fact]
-    public void An_entry_with_megabytes_is_long_and_delays_no_renewal()
-    {
-        _cluster.StuckAppliers.Add(_leader.Id);
-        Commit(Megabytes());
-
-        Promptly(Renewal).Found.ShouldNotBeNull();
-        _leader.Applied.ShouldBeLessThan(_follower.Applied);
     }
 
     [Theory]
@@ -218,8 +209,6 @@ public sealed class LongEntryTests
     }
 
     private static PutCommand Put(string key) => new(Bytes.Utf8(key), default);
-
-    private static PutCommand Megabytes() => Put("large") with { Value = new(new byte[LongEntry.MinBytes]) };
 
     private static TransactionCommand Creation() =>
         new([], [.. Enumerable.Range(0, Keys).Select(key => Put($"many/{key}") with { Lease = Large })], []);
