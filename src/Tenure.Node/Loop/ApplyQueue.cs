@@ -19,7 +19,7 @@ internal sealed class ApplyQueue
 
     /// <summary>The keys that the examined entries may delete, or attach to a lease. Some of these entries may be applied.</summary>
     private readonly HashSet<Bytes> _keys = [];
-    private readonly List<KeyRange> _ranges = [];
+    private readonly HashSet<KeyRange> _ranges = [];
     private LogIndex _lastRuleChange;
     private LogIndex _examined;
     private LogIndex _last;
@@ -71,7 +71,7 @@ internal sealed class ApplyQueue
         GrantsOrRevokes(present.Lease)
         || _keys.Contains(present.Key)
         || _ranges.Count > MaxRanges
-        || _ranges.Exists(range => range.Contains(present.Key));
+        || _ranges.Any(range => range.Contains(present.Key));
 
     private bool Contains(LogIndex index) => _entries.TryPeek(out Entry first) && index >= first.Index;
 
