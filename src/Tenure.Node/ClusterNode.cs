@@ -50,7 +50,8 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         _reads = new SharedReads(RequestRootAsync);
         Integrity = new IntegrityMonitor(this, loop, (peer, version) => network?.Knows(peer, version) ?? false, time, logger);
         loop.IntegrityEffect += Integrity.CarryOut;
-        loop.IsDifferent = () => Integrity.IsDifferent;
+        loop.OuterCondition = leader => (Integrity.IsDifferent ? MemberCondition.DataDiffers : 0)
+            | (network?.PassesOnlyUrgentFrames(leader) == true ? MemberCondition.CannotForward : 0);
     }
 
     /// <inheritdoc cref="NodeLoop.StatusChanged"/>

@@ -63,6 +63,14 @@ internal static partial class LogMessages
     [LoggerMessage(1017, LogLevel.Error, "The connection to member {Member} failed unexpectedly, so this member connects again.")]
     public static partial void PeerDialFailed(ILogger logger, NodeId member, Exception failure);
 
+    [LoggerMessage(1018, LogLevel.Error,
+        "The link to member {Member} ({Name}) at {Url} ({Remote}) passes small packets and drops large ones, so writes over it fail. "
+        + "Lower the MTU of both machines to what the network between them carries.")]
+    public static partial void LargePacketsDropped(ILogger logger, NodeId member, string name, string url, EndPoint remote);
+
+    [LoggerMessage(1019, LogLevel.Information, "The link to member {Member} ({Name}) passes large packets again.")]
+    public static partial void LargePacketsPass(ILogger logger, NodeId member, string name);
+
     [LoggerMessage(1030, LogLevel.Warning,
         "The certificate of '{Subject}' in {Flag} expires on {Expiry}. Replace the file before then; no restart is needed.")]
     public static partial void CertificateExpiresSoon(ILogger logger, string subject, string flag, string expiry);

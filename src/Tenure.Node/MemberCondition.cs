@@ -23,6 +23,9 @@ internal enum MemberCondition
     /// <summary>The member leads, but no majority stores its entries.</summary>
     NoCommit = 32,
 
+    /// <summary>The member follows, and its link to the leader passes read rounds and renewals, but not every write.</summary>
+    CannotForward = 64,
+
     /// <summary>The conditions in which a member acknowledges no entries.</summary>
     Unwritable = DiskFull | DiskStalled | Stopped,
 }
@@ -42,6 +45,7 @@ internal sealed record ConditionText(MemberCondition Condition, string Name, str
         new(MemberCondition.DataDiffers, "data_differs", "ALARM CORRUPT", "has other data than the majority"),
         new(MemberCondition.NoLeader, "no_leader", "RAFT NO LEADER", "knows no leader"),
         new(MemberCondition.NoCommit, "no_commit", "RAFT NO COMMIT", "cannot commit writes"),
+        new(MemberCondition.CannotForward, "cannot_forward", "RAFT CANNOT FORWARD", "cannot forward writes to the leader"),
     ];
 
     /// <summary>The line among the errors of etcd's status.</summary>

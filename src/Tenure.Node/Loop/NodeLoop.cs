@@ -132,8 +132,8 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
     /// <summary>Completes after that, when no thread uses the data directory any more.</summary>
     public Task FilesClosed => _filesClosed.Task;
 
-    /// <summary>Returns whether this member's data differs from the majority's.</summary>
-    public Func<bool> IsDifferent { private get; set; } = () => false;
+    /// <summary>Given the leader, returns the conditions that the core cannot see.</summary>
+    public Func<NodeId, MemberCondition> OuterCondition { private get; set; } = _ => MemberCondition.Healthy;
 
     /// <summary>Whether the loop stops because the cluster has removed this member.</summary>
     public bool IsRemoved { get; private set; }
@@ -348,7 +348,8 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
     private NodeStatus CurrentStatus()
     {
         NodeStatus status = Core.ToStatus(_clusterId, _log.Bytes);
-        return IsDifferent() ? status with { Condition = status.Condition | MemberCondition.DataDiffers } : status;
+        MemberCondition outer = OuterCondition(status.Leader);
+        return outer == MemberCondition.Healthy ? status : status with { Condition = status.Condition | outer };
     }
 
     /// <summary>

@@ -32,6 +32,14 @@ internal static class Discovery
     public static bool IsQuestion(ReadOnlySpan<byte> hello) =>
         BinaryPrimitives.ReadUInt32LittleEndian(hello) == Magic && BinaryPrimitives.ReadUInt16LittleEndian(hello[4..]) == Version;
 
+    /// <param name="length">More than the size of a hello only to test a link. The receiver ignores the rest.</param>
+    public static byte[] EncodeQuestion(int length = Handshake.HelloSize)
+    {
+        byte[] question = new byte[length];
+        WriteMagic(question);
+        return question;
+    }
+
     public static byte[] EncodeResponse(ulong clusterId, MemberTable members)
     {
         byte[] table = members.ToBytes();
@@ -67,10 +75,8 @@ internal static class Discovery
             using CancellationTokenSource late = new(WaitTimeout, time);
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
             await using Stream stream = await streams.ConnectAsync(socket, host, peerUrl.Scheme == Uri.UriSchemeHttps, deadline.Token);
-            byte[] question = new byte[Handshake.HelloSize];
-            WriteMagic(question);
             long requestedAt = time.GetTimestamp();
-            await stream.WriteAsync(question, deadline.Token);
+            await stream.WriteAsync(EncodeQuestion(), deadline.Token);
             var response = await ReadResponseAsync(stream, deadline.Token)
                 ?? throw new IOException("the response is not from a member's peer port");
             return (response, time.GetElapsedTime(requestedAt));

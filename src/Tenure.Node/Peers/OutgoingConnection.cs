@@ -23,6 +23,9 @@ internal sealed class OutgoingConnection(
 
     private const int BatchBytes = 256 << 10;
 
+    /// <summary>A batch of this size fills a packet on a usual network.</summary>
+    private const int LargeBytes = 1500;
+
     /// <summary>After this many batches, another thread continues, because the one that flushes usually runs the node's loop.</summary>
     private const int MaxBatchesBorrowed = 4;
 
@@ -32,6 +35,8 @@ internal sealed class OutgoingConnection(
     private readonly ArrayBufferWriter<byte> _buffer = new(BatchBytes);
     private int _isSending;
     private long _sentBytes;
+    private long _responses;
+    private long _responsesAtLargeWrite = long.MaxValue;
     private volatile bool _hasTimedOut;
     private volatile bool _isBusy;
 
@@ -40,6 +45,12 @@ internal sealed class OutgoingConnection(
     public IPEndPoint Remote => remote;
 
     public long SentBytes => Volatile.Read(ref _sentBytes);
+
+    /// <summary>How often responses to keep-alives were read.</summary>
+    public long Responses => Volatile.Read(ref _responses);
+
+    /// <summary>The responses since the first large write. They soon end if it does not arrive, because nothing can pass it.</summary>
+    public long ResponsesAfterLargeWrite => Math.Max(0, Responses - Volatile.Read(ref _responsesAtLargeWrite));
 
     /// <summary>Whether the kernel has ended the connection because the peer did not respond.</summary>
     public bool HasTimedOut => _hasTimedOut;
@@ -74,7 +85,11 @@ internal sealed class OutgoingConnection(
         byte[] responses = new byte[64];
         try
         {
-            while (await Stream.ReadAsync(responses) > 0) MarkRead();
+            while (await Stream.ReadAsync(responses) > 0)
+            {
+                MarkRead();
+                Interlocked.Increment(ref _responses);
+            }
         }
         catch (Exception exception) when (IsEnd(exception))
         {
@@ -120,6 +135,8 @@ internal sealed class OutgoingConnection(
         while (_buffer.WrittenCount < BatchBytes && _queue.TryDequeue(out PeerFrame? frame))
             PeerFrameCodec.Write(_buffer, frame, Version);
 
+        if (_buffer.WrittenCount >= LargeBytes && _responsesAtLargeWrite == long.MaxValue)
+            Volatile.Write(ref _responsesAtLargeWrite, Responses);
         ValueTask write = Stream.WriteAsync(_buffer.WrittenMemory);
         _isBusy = false;
         await write;

@@ -23,11 +23,14 @@ internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector 
     /// <summary>Raised with the version of each new connection.</summary>
     public event Action<ushort>? Connected;
 
+    /// <summary>Raised when the connection falls silent. The token ends when this dialer stops.</summary>
+    public event Action<CancellationToken>? FellSilent;
+
     /// <summary>The version that both sides have last agreed on; null if there was no connection yet.</summary>
     public ushort? Agreed { get; private set; }
 
-    /// <summary>Whether there is a connection now, and it is not silent.</summary>
-    public bool IsConnected => _connection is not null && _replacement is null;
+    /// <summary>The present connection; null if there is none, or it is silent.</summary>
+    public OutgoingConnection? Alive => _replacement is null ? _connection : null;
 
     /// <summary>How many bytes were sent.</summary>
     public long SentBytes
@@ -156,6 +159,7 @@ internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector 
             {
                 log.Silent(connection, _liveness.Silence);
                 _replacement = new Replacement(connector, context.Sockets, stop);
+                FellSilent?.Invoke(_stop.Token);
             }
             else if (health == ConnectionHealth.Dead || _replacement is { Connection.IsCompleted: true })
             {

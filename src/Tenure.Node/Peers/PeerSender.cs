@@ -10,6 +10,8 @@ internal sealed class PeerSender
 {
     private readonly PeerContext _context;
     private readonly PeerDialer _main;
+    private readonly ReachabilityLog _log;
+    private readonly LinkProbe _probe;
 
     /// <summary>Guards the start and the stop of the second dialer.</summary>
     private readonly Lock _gate = new();
@@ -18,9 +20,12 @@ internal sealed class PeerSender
     private bool _isStopped;
 
     /// <param name="main">A dialer that has not been started. It alone reports what happens to the peer.</param>
-    public PeerSender(IReadOnlyList<PeerAddress> urls, PeerDialer main, PeerContext context)
+    /// <param name="log">The log of that dialer.</param>
+    public PeerSender(IReadOnlyList<PeerAddress> urls, PeerDialer main, ReachabilityLog log, PeerContext context)
     {
-        (Urls, _main, _context) = (urls, main, context);
+        (Urls, _main, _log, _context) = (urls, main, log, context);
+        _probe = new LinkProbe(() => main.Alive, () => _urgent?.Alive, log, context);
+        main.FellSilent += _probe.Start;
         main.Connected += version => DialUrgentIf(version >= PeerVersions.WithUrgentFrames);
         main.Start();
     }
@@ -30,8 +35,14 @@ internal sealed class PeerSender
     /// <inheritdoc cref="PeerDialer.Agreed"/>
     public ushort? Agreed => _main.Agreed;
 
-    /// <inheritdoc cref="PeerDialer.IsConnected"/>
-    public bool IsConnected => _main.IsConnected;
+    /// <summary>Whether there is a connection now, and it is not silent.</summary>
+    public bool IsConnected => _main.Alive is not null;
+
+    /// <summary>Whether small packets reach the peer now, but large ones do not.</summary>
+    public bool DropsLargePackets => _probe.HasFailed && _urgent?.Alive is not null;
+
+    /// <summary>Whether urgent frames reach the peer, but writes do not. A read round then says nothing about a write.</summary>
+    public bool PassesOnlyUrgentFrames => _urgent?.Alive is not null && (_probe.HasFailed || (!IsConnected && _log.IsUnreachable));
 
     /// <inheritdoc cref="PeerDialer.Failures"/>
     public long Failures => _main.Failures;
@@ -44,7 +55,7 @@ internal sealed class PeerSender
         }
     }
 
-    public void Send(PeerFrame frame) => (frame.IsUrgent && _urgent is { IsConnected: true } urgent ? urgent : _main).Send(frame);
+    public void Send(PeerFrame frame) => (frame.IsUrgent && _urgent is { Alive: not null } urgent ? urgent : _main).Send(frame);
 
     public void Flush()
     {

@@ -59,6 +59,11 @@ internal sealed class ReachabilityLog(NodeId member, Func<string> name, TimeProv
         }
     }
 
+    public void LargePacketsDropped(OutgoingConnection connection) =>
+        LogMessages.LargePacketsDropped(logger, member, name(), connection.Peer.Url, connection.Remote);
+
+    public void LargePacketsPass() => LogMessages.LargePacketsPass(logger, member, name());
+
     /// <summary>The member has responded.</summary>
     public void Reached(OutgoingConnection connection)
     {

@@ -83,9 +83,16 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     public bool Knows(NodeId peer, ushort version) =>
         (_senders.GetValueOrDefault(peer) ?? _guests.GetValueOrDefault(peer))?.Agreed >= version;
 
+    /// <inheritdoc cref="PeerSender.PassesOnlyUrgentFrames"/>
+    public bool PassesOnlyUrgentFrames(NodeId peer) => _senders.GetValueOrDefault(peer) is { PassesOnlyUrgentFrames: true };
+
     /// <summary>How much was sent to and received from each peer since this member has started.</summary>
     public IEnumerable<PeerTraffic> Traffic => _senders.Select(sender => new PeerTraffic(
-        sender.Key, sender.Value.SentBytes, _received.GetValueOrDefault(sender.Key)?.Value ?? 0, sender.Value.Failures));
+        sender.Key,
+        sender.Value.SentBytes,
+        _received.GetValueOrDefault(sender.Key)?.Value ?? 0,
+        sender.Value.Failures,
+        sender.Value.DropsLargePackets));
 
     /// <summary>Opens the port first, so that a port that is in use is noticed before anything else begins.</summary>
     /// <exception cref="NodeStartException">The node cannot listen on the address.</exception>
@@ -180,7 +187,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         NodeId peer = urls[0].Id;
         var log = new ReachabilityLog(peer, () => NameOf(peer), _context.Time, _logger);
         var main = new PeerDialer(urls, new PeerConnector(urls, _context, log, () => RefusedAsync(peer), _sink.Removed), log, _context);
-        return new PeerSender(urls, main, _context);
+        return new PeerSender(urls, main, log, _context);
     }
 
     private string NameOf(NodeId peer) =>
@@ -341,4 +348,4 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
 
 /// <summary>What went over the connections to a peer.</summary>
 /// <param name="Failures">How many frames could not be sent, because there was no connection.</param>
-internal readonly record struct PeerTraffic(NodeId Peer, long SentBytes, long ReceivedBytes, long Failures);
+internal readonly record struct PeerTraffic(NodeId Peer, long SentBytes, long ReceivedBytes, long Failures, bool DropsLargePackets);

@@ -45,7 +45,7 @@ internal sealed class HealthPages(ClusterNode node, SpaceQuota quota)
             : AlarmNames.Active(node.Root, quota).Except(http.Request.Query["exclude"]).FirstOrDefault() is { } alarm ? $"ALARM {alarm}"
             : ReasonAmong(MemberCondition.DataDiffers) is { } differs ? differs
             : http.Request.Query["serializable"] == "true" ? null
-            : ReasonAmong(MemberCondition.NoLeader | MemberCondition.NoCommit) is { } quorum ? quorum
+            : ReasonAmong(MemberCondition.NoLeader | MemberCondition.NoCommit | MemberCondition.CannotForward) is { } quorum ? quorum
             : await ReadAsync(http.RequestAborted) is { } problem ? $"RANGE ERROR:{problem}"
             : null;
         string response = $$"""{"health":"{{(failure is null ? "true" : "false")}}","reason":"{{failure}}"}""";
@@ -60,7 +60,8 @@ internal sealed class HealthPages(ClusterNode node, SpaceQuota quota)
 
     private async Task<string?> ReadAsync(CancellationToken cancellationToken)
     {
-        if (ReasonAmong(MemberCondition.Unwritable) is { } reason) return reason;
+        // A read round has its own connection, so it would succeed where writes do not. In etcd, both fail together.
+        if (ReasonAmong(MemberCondition.Unwritable | MemberCondition.CannotForward) is { } reason) return reason;
         try
         {
             await node.ReadAsync(cancellationToken);

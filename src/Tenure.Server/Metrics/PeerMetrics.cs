@@ -28,6 +28,10 @@ internal sealed class PeerMetrics(ClusterNode node, PeerPings pings)
             "How many messages to another member were lost, because there was no connection.");
         foreach (PeerTraffic peer in traffic) text.Sample("etcd_network_peer_sent_failures_total", $"To=\"{peer.Peer}\"", peer.Failures);
 
+        const string Drops = "tenure_peer_drops_large_packets";
+        text.Family(Drops, "gauge", "Whether the link to another member passes small packets and drops large ones.");
+        foreach (PeerTraffic peer in traffic) text.Sample(Drops, $"To=\"{peer.Peer}\"", peer.DropsLargePackets ? 1 : 0);
+
         const string RoundTrips = "etcd_network_peer_round_trip_time_seconds";
         text.Family(RoundTrips, "histogram", "The round-trip time to another member.");
         foreach ((NodeId member, Histogram durations) in pings.RoundTrips) text.Samples(RoundTrips, $"To=\"{member}\"", durations);

@@ -18,9 +18,12 @@ public abstract class DeadConnectionSuite : IAsyncLifetime
 
     private protected DeadConnectionSuite(PeerStreams streams, bool isSecure = false)
     {
-        (_dialer, _acceptor, _isSecure) = (new TestPeer(1, streams), new TestPeer(2, streams), isSecure);
+        // If the acceptor announced its URL, the dialer would pass around the link after some seconds.
+        (_dialer, _acceptor, _isSecure) = (new TestPeer(1, streams), new TestPeer(2, streams, announces: false), isSecure);
         _link = new Middlebox(_acceptor.EndPoint);
     }
+
+    private bool IsBlocked => _dialer.Network.PassesOnlyUrgentFrames(_acceptor.Id);
 
     public async Task InitializeAsync()
     {
@@ -143,6 +146,70 @@ public abstract class DeadConnectionSuite : IAsyncLifetime
         _dialer.Logged(Connected).Length.ShouldBe(1);
     }
 
+    /// <summary>With TLS, the lower limit also stops each handshake.</summary>
+    [Theory]
+    [InlineData(3000)]
+    [InlineData(300)]
+    [Trait("Category", "All")]
+    public async Task A_link_that_drops_large_packets_is_reported_until_it_heals_without_further_frames(int limit)
+    {
+        await UrgentConnectionRespondsAsync();
+        _link.MaxMessageBytes = limit;
+        _dialer.Send(_acceptor, bytes: 4000);
+
+        (await _dialer.LoggedAsync("LargePacketsDropped")).ShouldContain($"127.0.0.1:{_link.Port}");
+        await TestPeer.UntilAsync("the link counts as blocked", () => IsBlocked && _dialer.Network.Traffic.Single().DropsLargePackets);
+
+        _link.MaxMessageBytes = int.MaxValue;
+        await _dialer.LoggedAsync("LargePacketsPass");
+        await TestPeer.UntilAsync("the link counts as open", () => !IsBlocked);
+    }
+
+    [Fact]
+    [Trait("Category", "All")]
+    public async Task A_link_that_keeps_only_its_urgent_connection_is_blocked_but_drops_no_packets()
+    {
+        await UrgentConnectionRespondsAsync();
+        _link.StopListening();
+        _link.Flows[0].Hold(forward: true, backward: true);
+
+        await TestPeer.UntilAsync("the link counts as blocked", () => IsBlocked);
+
+        _dialer.Network.Traffic.Single().DropsLargePackets.ShouldBeFalse();
+    }
+
+    [Fact]
+    [Trait("Category", "All")]
+    public async Task A_peer_that_stalls_during_a_probe_is_not_taken_for_a_link_that_drops_large_packets()
+    {
+        await UrgentConnectionRespondsAsync();
+        _link.HoldsNew = true;
+        _link.Flows[0].Hold(forward: true, backward: true);
+        await TestPeer.UntilAsync("a replacement and a probe hang", () => _link.Flows.Length >= 4);
+
+        _link.Flows[1].Hold(forward: true, backward: true);
+
+        // Each connection is given up five seconds after its silence began, and a further attempt takes two.
+        await _acceptor.LoggedAsync("SilentConnectionClosed", 2);
+        int flows = _link.Flows.Length;
+        await TestPeer.UntilAsync("the members have tried again", () => _link.Flows.Length > flows + 2);
+        _dialer.Logged("LargePacketsDropped").ShouldBeEmpty();
+        IsBlocked.ShouldBeFalse();
+    }
+
+    [Fact]
+    [Trait("Category", "All")]
+    public async Task A_large_write_that_arrives_counts_although_no_probe_does()
+    {
+        _link.MaxMessageBytes = 3000;
+        _dialer.Send(_acceptor, bytes: 4000);
+        await _dialer.LoggedAsync("LargePacketsDropped");
+
+        _dialer.Send(_acceptor, bytes: 2000);
+
+        await _dialer.LoggedAsync("LargePacketsPass");
+    }
+
     [Fact]
     public async Task A_refusal_after_a_close_is_evidence_of_a_crash()
     {
@@ -162,6 +229,16 @@ public abstract class DeadConnectionSuite : IAsyncLifetime
 
         warning.ShouldEndWith($"s: connection refused at 127.0.0.1:{_link.Port}.");
         _dialer.HasSeenRefusal.ShouldBeFalse();
+    }
+
+    /// <summary>Waits until the second connection has carried more responses than a handshake has.</summary>
+    private async Task UrgentConnectionRespondsAsync()
+    {
+        for (int responses = 0; responses < 5; responses++)
+        {
+            long bytes = _link.Flows[1].Backward.Bytes;
+            await TestPeer.UntilAsync("the acceptor responds", () => _link.Flows[1].Backward.Bytes > bytes);
+        }
     }
 
     /// <summary>Stalls the thread that reads it for twice the timeout.</summary>

@@ -32,6 +32,9 @@ internal sealed class Middlebox : IDisposable
         set => _holdsNew = value;
     }
 
+    /// <summary>As with a wrong MTU, a longer message never arrives, and nothing passes it on its connection.</summary>
+    public int MaxMessageBytes { get; set; } = int.MaxValue;
+
     public Flow[] Flows
     {
         get
@@ -81,6 +84,7 @@ internal sealed class Middlebox : IDisposable
         while (true)
         {
             int count = from.Receive(buffer, SocketFlags.None, out _);
+            if (count > MaxMessageBytes) direction.IsHeld = true;
             direction.WaitWhileHeld();
             if (count <= 0) break;
             to.Send(buffer.AsSpan(0, count));

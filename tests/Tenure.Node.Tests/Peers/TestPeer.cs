@@ -12,14 +12,14 @@ internal sealed class TestPeer : IPeerSink, IAsyncDisposable
 {
     private readonly Testing.LineLog _log = new();
 
-    public TestPeer(ulong id, PeerStreams streams, IPEndPoint? listen = null, PeerVersions? versions = null)
+    public TestPeer(ulong id, PeerStreams streams, IPEndPoint? listen = null, PeerVersions? versions = null, bool announces = true)
     {
         Socket listener = TcpPeerNetwork.Listen(listen ?? new IPEndPoint(IPAddress.Loopback, 0));
         (Id, EndPoint) = (new NodeId(id), (IPEndPoint)listener.LocalEndPoint!);
         Network = TcpPeerNetwork.Start(
             0xC1,
             Id,
-            Announced,
+            announces ? Announced : "",
             [listener],
             () => MemberTable.OfFirst([]),
             this,
