@@ -18,7 +18,8 @@ internal sealed record MemberResponse(string Url, StatusResponse? Status, TimeSp
     public ConditionText? Fault => Conditions.FirstOrDefault(text => MemberCondition.Unwritable.HasFlag(text.Condition));
 
     /// <summary>The <see cref="Fault"/>, or that the member leads and commits nothing.</summary>
-    public ConditionText? WriteProblem => Fault ?? Conditions.FirstOrDefault(text => text.Condition == MemberCondition.NoCommit);
+    public ConditionText? WriteProblem =>
+        Fault ?? Conditions.FirstOrDefault(text => text.Condition is MemberCondition.NoCommit or MemberCondition.CannotForward);
 
     /// <summary>The error of a command whose URLs all failed, with the reason for each.</summary>
     public static CommandFailedException NoneResponds(IEnumerable<MemberResponse> responses) =>

@@ -47,6 +47,27 @@ public sealed class CheckTests
             """))).Problems().ShouldBe(problems);
 
     [Fact]
+    public void A_link_that_drops_large_packets_is_named_once_and_no_member_is_blamed_for_its_lag()
+    {
+        MemberSnapshot behind = Member(2, metrics: Drops(1, 1), status: status => status.RaftIndex = status.RaftAppliedIndex = 10) with
+        {
+            QuorumReads = Reading<RoundTrips>.Missing("it timed out"),
+        };
+
+        string[] problems = Cluster(Member(1, metrics: $"{Drops(2, 1)}\n{Drops(3, 0)}"), behind, Member(3)).Problems();
+
+        problems.ShouldContain("Broken links: the link between n1 and n2 drops large packets");
+        problems.Count(problem => problem.Contains(" links: ") || problem.Contains(" lag: ")).ShouldBe(1);
+
+        static string Drops(int to, int value) => $"tenure_peer_drops_large_packets{{To=\"{to}\"}} {value}";
+    }
+
+    [Fact]
+    public void A_member_cannot_forward_writes() =>
+        Cluster(Member(1), Member(2, status: status => status.Errors.Add("condition:cannot_forward")), Member(3)).Problems()
+            .ShouldBe(["Broken condition: n2 cannot forward writes to the leader"]);
+
+    [Fact]
     public void Nobody_leads() => Cluster(Member(1, leader: 0), Member(2, problem: "gone"), Member(3, problem: "gone")).Problems()[0]
         .ShouldBe("Broken leader: nobody leads: 1 of 3 voters respond");
 

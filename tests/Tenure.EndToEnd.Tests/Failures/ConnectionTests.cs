@@ -24,9 +24,7 @@ public sealed class ConnectionTests : IDisposable
     [Trait("Category", "Liveness")]
     public async Task A_cluster_serves_again_after_its_connections_have_died(string fault)
     {
-        CommandOutput probe = await Command.RunAsync(
-            "sh", ["-c", "PATH=$PATH:/usr/sbin unshare -rnm sh -c 'ip link add type bridge && nft add table inet probe'"]);
-        Skip.If(probe.ExitCode != 0, $"no network namespaces with a firewall here: {probe.ErrorText}");
+        await SkipWithoutFirewallAsync();
 
         CommandOutput run = await Command.RunAsync(
             "bash",
@@ -40,6 +38,24 @@ public sealed class ConnectionTests : IDisposable
                 "1500",
             ],
             within: TimeSpan.FromMinutes(7));
+
+        run.ShouldSucceed();
+    }
+
+    /// <summary>The script fails unless the follower turns unready, and the doctor's advice makes it ready again.</summary>
+    [SkippableTheory]
+    [InlineData("to-leader")]
+    [InlineData("to-follower")]
+    [InlineData("both")]
+    [Doctor.FollowsAdvice("lower the MTU")]
+    [Trait("Category", "Liveness")]
+    public async Task A_follower_is_not_ready_while_its_link_drops_large_packets(string direction)
+    {
+        await SkipWithoutFirewallAsync();
+        string script = Path.Combine(SourceTree.Root, "tests", "Tenure.EndToEnd.Tests", "Failures", "large-packets.sh");
+
+        CommandOutput run = await Command.RunAsync(
+            "bash", [script, direction, TenureCommand.Program, TenureCommand.File], within: TimeSpan.FromMinutes(7));
 
         run.ShouldSucceed();
     }
@@ -104,6 +120,13 @@ public sealed class ConnectionTests : IDisposable
 
         // With the defaults, this takes 80 s.
         await client.GetStream().CopyToAsync(Stream.Null).WaitAsync(Eventually.Deadline);
+    }
+
+    private static async Task SkipWithoutFirewallAsync()
+    {
+        CommandOutput probe = await Command.RunAsync(
+            "sh", ["-c", "PATH=$PATH:/usr/sbin unshare -rnm sh -c 'ip link add type bridge && nft add table inet probe'"]);
+        Skip.If(probe.ExitCode != 0, $"no network namespaces with a firewall here: {probe.ErrorText}");
     }
 
     private ChildProcess Serve(string host, params string[] flags) => TenureCommand.Start([.. Flags(host), .. flags]);

@@ -8,6 +8,7 @@ internal static class CheckList
 {
     private static readonly (string Name, Func<ClusterSnapshot, IEnumerable<Finding>> Find)[] All =
     [
+        ("links", LinkChecks.LargePackets),
         ("condition", MemberChecks.Condition),
         ("leader", LeaderChecks.Leader),
         ("alarms", SpaceChecks.Alarms),

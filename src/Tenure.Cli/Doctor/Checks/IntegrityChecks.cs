@@ -63,7 +63,8 @@ internal static class IntegrityChecks
             string move = successor is null ? "restart the leader" : $"run {seen.Etcdctl($"move-leader {successor.View.Id:x}")}";
             yield return finding with
             {
-                Advice = $"{move}, because a new leader sends it what it lacks; if that does not help, replace the member",
+                Advice = $"{move}, because a new leader sends it what it lacks. If that does not help, check that the network "
+                    + "between them passes large packets (MTU), and only then replace the member",
             };
         }
     }

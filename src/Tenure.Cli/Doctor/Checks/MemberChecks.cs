@@ -82,6 +82,12 @@ internal static class MemberChecks
                     Advice = "repair the members that report a fault",
                     Reference = "docs/server/recovery.md#a-disk-stalls",
                 },
+                MemberCondition.CannotForward => finding with
+                {
+                    Rule = "a follower passes its clients' writes to the leader; this one is not ready until it can",
+                    Advice = "check the network between the two: see the check links, and the log of this member",
+                    Reference = LinkChecks.Reference,
+                },
                 _ => finding with { Advice = "read the reason in its log" },
             };
         }
@@ -136,6 +142,13 @@ internal static class MemberChecks
         if (seen.Leader?.Status is not { } leader)
         {
             yield return Finding.Unknown("nobody leads");
+            yield break;
+        }
+
+        if (LinkChecks.Dropping(seen).Any(link => link.From == seen.Leader))
+        {
+            // The advice below would have a sound member replaced.
+            yield return Finding.Unknown("a link of the leader drops large packets");
             yield break;
         }
 
