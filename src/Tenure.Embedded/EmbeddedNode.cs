@@ -42,6 +42,9 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
 
     internal EmbeddedOptions Options => _options;
 
+    /// <summary>The member; null until it has started.</summary>
+    internal ClusterNode? Started => _running is { IsCompletedSuccessfully: true } running ? running.Result.Node : null;
+
     /// <summary>The connection to the cluster's store. It has the records, however the elections are decided.</summary>
     internal EtcdCluster Store
     {
@@ -93,15 +96,16 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
         if (_options.Elections == EmbeddedElections.ClusterLeader) return ClusterLeaderCandidate(election, options, isOwned);
         EtcdElectionBackend candidate = Store.Candidate(election, options, isOwned ? this : null);
         candidate.FindFault = FindFault;
+        candidate.Monitor = new OverloadMonitor(this);
         return candidate;
     }
 
     /// <inheritdoc cref="BackendCapabilities.FindFault"/>
     internal string? FindFault()
     {
-        if (_running is not { IsCompletedSuccessfully: true } running) return null;
+        if (Started is not { } node) return null;
         // Each election is a moment without a leader, and a longer one has its own problem.
-        ConditionText? cause = ConditionText.Of(running.Result.Node.Status.Condition & ~MemberCondition.NoLeader).FirstOrDefault();
+        ConditionText? cause = ConditionText.Of(node.Status.Condition & ~MemberCondition.NoLeader).FirstOrDefault();
         return cause is null ? null : $"the embedded member '{_options.Name}' {cause.Predicate}";
     }
 

@@ -1,6 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Tenure.Node;
+using Tenure.Node.Loop;
+using Tenure.Store;
 
 namespace Tenure.Embedded.Tests;
 
@@ -54,6 +58,39 @@ public sealed class HostingTests : IDisposable
 
         two.Token.Scope.ShouldBe("two");
         await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData(EmbeddedElections.ClusterLeader)]
+    [InlineData(EmbeddedElections.OnStore)]
+    public async Task The_health_check_names_an_overload(EmbeddedElections kind)
+    {
+        using IHost host = Host("a", services =>
+        {
+            services.AddHealthChecks().AddLeaderElection("work");
+            services.AddLeaderElection("work").UseEmbedded(options =>
+            {
+                Describe("a")(options);
+                options.Elections = kind;
+            });
+        });
+        await host.StartAsync();
+        ClusterNode node = host.Services.GetRequiredService<EmbeddedNodes>()
+            .Of(host.Services.GetRequiredService<IOptionsMonitor<EmbeddedOptions>>().Get("work")).Started!;
+        $"{(await CheckAsync()).Data.GetValueOrDefault("problems")}".ShouldNotContain("member_overloaded");
+
+        // The other members do not run, so the writes wait until the queue is full.
+        await Task.WhenAny(Enumerable.Range(0, ProposalHandler.Capacity + 1)
+            .Select(_ => node.ProposeAsync(new LeaseGrantCommand(new LeaseId(7), 60), CancellationToken.None).AsTask()));
+
+        await Eventually.IsTrueAsync("the overload is named", async _ =>
+            await CheckAsync() is { Status: HealthStatus.Degraded } health
+            && $"{health.Data["problems"]}".Contains("member_overloaded")
+            && health.Description!.Contains("the embedded member 'a' refuses writes"));
+        await host.StopAsync();
+
+        async Task<HealthReportEntry> CheckAsync() =>
+            (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries.Values.Single();
     }
 
     [Fact]

@@ -19,8 +19,14 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
     /// <summary>How long a release waits until another member leads. The handover continues after that.</summary>
     public TimeSpan WaitTimeout => 2 * node.Options.ElectionTimeout;
 
-    BackendCapabilities IElectionBackend.Capabilities =>
-        new() { DetectsCrashes = true, IsSingleElection = true, WarmUpAsync = ClusterWarmUp.RunAsync, FindFault = node.FindFault };
+    BackendCapabilities IElectionBackend.Capabilities => new()
+    {
+        DetectsCrashes = true,
+        IsSingleElection = true,
+        WarmUpAsync = ClusterWarmUp.RunAsync,
+        FindFault = node.FindFault,
+        Monitor = new OverloadMonitor(node),
+    };
 
     public IElectionSession OpenSession() =>
         new ClusterLeaderSession(new CampaignId(Interlocked.Increment(ref _campaigns)), election, candidateId, this, runtime);

@@ -22,6 +22,9 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
 
     private static readonly TimeSpan PauseBetweenClockChecks = TimeSpan.FromSeconds(1);
 
+    /// <summary>The signs of an overload come and go with each burst, so one counts for this long.</summary>
+    private static readonly TimeSpan OverloadLifetime = TimeSpan.FromSeconds(10);
+
     private readonly RecentList<RoleRecord> _roles = new(Kept);
     private readonly RecentList<Incident> _failures = new(Kept);
     private readonly RecentWords _reported = new(time);
@@ -37,6 +40,7 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
     private long _failedProposals;
     private long _failedReads;
     private long _recentSyncTicks;
+    private volatile OverloadSign? _overload;
     private readonly long[] _counts = new long[Enum.GetValues<IncidentKind>().Length];
 
     public DateTimeOffset StartedAt { get; } = time.GetUtcNow();
@@ -64,6 +68,9 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
     public long FailedProposals => Volatile.Read(ref _failedProposals);
 
     public long FailedReads => Volatile.Read(ref _failedReads);
+
+    /// <summary>The last sign of an overload; null if there was none recently.</summary>
+    public IncidentKind? Overload => _overload is { } last && time.GetElapsedTime(last.Timestamp) < OverloadLifetime ? last.Kind : null;
 
     /// <summary>How many incidents of this kind there were in all.</summary>
     public long CountOf(IncidentKind kind) => Volatile.Read(ref _counts[(int)kind]);
@@ -130,6 +137,8 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
     {
         (IncidentKind kind, NodeId peer, string reason) = incident;
         _counts[(int)kind]++;
+        if (kind is IncidentKind.WritesSlowed or IncidentKind.WritesRefused or IncidentKind.MemberLags)
+            _overload = new OverloadSign(kind, time.GetTimestamp());
         if (!_reported.IsNew($"{incident}")) return;
         if (kind == IncidentKind.NoProgress) IncidentLog.NoProgress(logger, peer);
         else if (kind == IncidentKind.ProposalsDropped) IncidentLog.ProposalsDropped(logger, peer);
@@ -181,4 +190,6 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
     }
 
     private static long Milliseconds(TimeSpan span) => (long)span.TotalMilliseconds;
+
+    private sealed record OverloadSign(IncidentKind Kind, long Timestamp);
 }

@@ -32,6 +32,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
         if (Options.IsDebugged && Runtime.Time == MachineTime.Instance) Runtime.LimitTime = RunningTime.Instance;
         Journal = new ElectionJournal(context);
         Health.FindFault = backend.Capabilities.FindFault;
+        if (backend.Capabilities.Monitor is { } monitor) Health.SetMonitor(monitor);
         Clock = context.Family.Share(() => new ClockCheck(context, backend.Capabilities.Server, _disposed.Token));
         Monitor = new LeaderMonitor(context, backend, Health);
         if (preferenceBackend is not null && Options.Preference != Preference.None)

@@ -47,6 +47,7 @@ public sealed partial class LibraryDiagnosticsReferenceTests
             .. (IEnumerable<string>)ValueOf("ElectionProblem.Kinds"),
             (string)ValueOf("ElectionProblem.GuardMissing"),
             (string)ValueOf("ElectionProblem.ForwardingFailing"),
+            (string)ValueOf("ElectionProblem.MemberOverloaded"),
         ];
         // A monitor's kinds are constants, so it needs no election.
         IEnumerable<string> ofWorkloads =

@@ -25,6 +25,20 @@ public sealed class NodeObserverTests
     private IEnumerable<string> Lines => _log.Lines.Select(line => $"{line.Event.Name}: {line.Text}");
 
     [Fact]
+    public void An_overload_lasts_for_ten_seconds_after_its_last_sign()
+    {
+        _observer.Report(new CoreIncident(IncidentKind.ChangeRefused, NodeId.None));
+        _observer.Overload.ShouldBeNull();
+
+        _observer.Report(new CoreIncident(IncidentKind.MemberLags, NodeId.None));
+        _clock.Elapsed = TimeSpan.FromSeconds(9);
+        _observer.Overload.ShouldBe(IncidentKind.MemberLags);
+
+        _clock.Elapsed = TimeSpan.FromSeconds(10);
+        _observer.Overload.ShouldBeNull();
+    }
+
+    [Fact]
     public void A_member_that_was_paused_says_for_how_long()
     {
         Run(after: 0, due: 100);

@@ -13,10 +13,13 @@ internal sealed class EtcdElectionBackend(ElectionContext context, EtcdClient cl
     private CandidateLifetime Lifetime => field ??= new(place: null, _disposed.Token);
 
     BackendCapabilities IElectionBackend.Capabilities =>
-        new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = WarmUpAsync, FindFault = FindFault };
+        new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = WarmUpAsync, FindFault = FindFault, Monitor = Monitor };
 
     /// <inheritdoc cref="BackendCapabilities.FindFault"/>
     public Func<string?>? FindFault { private get; set; }
+
+    /// <inheritdoc cref="BackendCapabilities.Monitor"/>
+    public IWorkloadMonitor? Monitor { private get; set; }
 
     public IElectionSession OpenSession()
     {

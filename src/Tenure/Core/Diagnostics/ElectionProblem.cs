@@ -23,6 +23,9 @@ internal sealed record ElectionProblem(string Kind, string Message, bool IsFatal
     /// <summary>A request could not be forwarded to its leader or owner.</summary>
     public const string ForwardingFailing = "forwarding_failing";
 
+    /// <summary>An embedded member delays or refuses writes, or is behind its cluster.</summary>
+    public const string MemberOverloaded = "member_overloaded";
+
     /// <summary>The kinds that every election can have. An <see cref="IWorkloadMonitor"/> can add more.</summary>
     public static readonly string[] Kinds = [ServiceUnreachable, NoLeader, WorkFailing, TokenRefused, OtherKind];
 

@@ -64,6 +64,9 @@ internal sealed record BackendCapabilities
     /// <summary>Returns what is wrong with a service in this process, even while its requests succeed. It must not wait.</summary>
     public Func<string?>? FindFault { get; init; }
 
+    /// <summary>Reports the problems that only this kind of backend has.</summary>
+    public IWorkloadMonitor? Monitor { get; init; }
+
     /// <summary>Returns how long to wait for the next of the polls that have this interval.</summary>
     public TimeSpan UntilPoll(TimeSpan interval, ElapsedClock clock) => BatchesRequests ? clock.UntilGrid(interval) : interval;
 }
