@@ -51,8 +51,9 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         Watchers = new OpenWatchers(loop);
         Integrity = new IntegrityMonitor(this, loop, (peer, version) => network?.Knows(peer, version) ?? false, time, logger);
         loop.IntegrityEffect += Integrity.CarryOut;
-        loop.IsDifferent = () => Integrity.IsDifferent;
         Operations.Compacted = Observer.Compacted;
+        loop.OuterCondition = leader => (Integrity.IsDifferent ? MemberCondition.DataDiffers : 0)
+            | (network?.PassesOnlyUrgentFrames(leader) == true ? MemberCondition.CannotForward : 0);
     }
 
     /// <inheritdoc cref="NodeLoop.StatusChanged"/>
