@@ -17,9 +17,13 @@ internal static class ComparisonSweep
         Dictionary<Comparison, bool> holds = new(ReferenceEqualityComparer.Instance);
         IEnumerable<Bytes> ends = comparisons.Where(comparison => !comparison.Range.IsUnbounded).Select(comparison => comparison.Range.End);
         Bytes[] bounds = [.. comparisons.Select(comparison => comparison.Range.Start).Concat(ends).Distinct().Order()];
+        KeyRangeSet compared = new();
+        foreach (Comparison comparison in comparisons.OrderBy(comparison => comparison.Range.Start)) compared.Add(comparison.Range);
         for (int i = 0; i < bounds.Length; i++)
         {
+            // The keys between the ranges do not count towards the cost of the transaction, so they must not be visited.
             Bytes start = bounds[i];
+            if (!compared.Contains(start)) continue;
             KeyRange segment = i + 1 < bounds.Length ? new(start, bounds[i + 1]) : KeyRange.From(start);
             if (!keyspace.Scan(segment, keyspace.Revision).Any()) continue;
             Comparison[] open = [.. comparisons.Where(

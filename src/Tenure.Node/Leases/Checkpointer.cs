@@ -25,7 +25,10 @@ internal sealed class Checkpointer
     private readonly Dictionary<LeaseId, List<Action<MonotonicTime>>> _clearing = [];
 
     /// <summary>The leases that were granted or renewed in this interval.</summary>
-    private readonly HashSet<LeaseId> _active = [];
+    private HashSet<LeaseId> _active = [];
+
+    /// <summary>The leases of the last interval that are still to be examined. A million at once would stop the loop.</summary>
+    private IEnumerator<(LeaseId Lease, bool WasIdle)>? _unexamined;
 
     /// <summary>The leases that wait for a checkpoint, each at most once.</summary>
     private readonly Queue<LeaseId> _due = new();
@@ -65,10 +68,12 @@ internal sealed class Checkpointer
     public LeaseCheckpointCommand? Next(StoreRoot root, MonotonicTime now)
     {
         if (_isInFlight) return null;
-        if (_due.Count == 0 && now - _intervalBegan >= _policy?.Interval) EndInterval(root, now);
+        if (_due.Count == 0 && _unexamined is null && now - _intervalBegan >= _policy?.Interval) EndInterval(root, now);
+        if (_due.Count == 0) ExamineSome();
         if (_due.Count > 0 && _policy!.FindOlderMember() is { } older)
         {
             _due.Clear();
+            _unexamined = null;
             _report(new CoreIncident(IncidentKind.CheckpointsSkipped, older));
         }
 
@@ -103,8 +108,18 @@ internal sealed class Checkpointer
 
     private void EndInterval(StoreRoot root, MonotonicTime now)
     {
-        foreach (Lease lease in root.ScanLeases().Where(lease => !_active.Contains(lease.Id))) _due.Enqueue(lease.Id);
-        _active.Clear();
+        HashSet<LeaseId> active = _active;
+        _unexamined = root.ScanLeases().Select(lease => (lease.Id, !active.Contains(lease.Id))).GetEnumerator();
+        _active = [];
         _intervalBegan = now;
+    }
+
+    private void ExamineSome()
+    {
+        for (int count = 0; count < Grantor.MaxInBatch && _unexamined is not null; count++)
+        {
+            if (!_unexamined.MoveNext()) _unexamined = null;
+            else if (_unexamined.Current.WasIdle) _due.Enqueue(_unexamined.Current.Lease);
+        }
     }
 }

@@ -225,7 +225,7 @@ internal sealed class NodeCore
                 break;
             case SnapshotResult result:
                 _disk.SnapshotTaskEnded();
-                _snapshots.Handle(result);
+                _snapshots.Handle(result, now);
                 break;
             default:
                 throw new InvariantException($"{happened.GetType().Name} is not an event of a node.");

@@ -22,8 +22,10 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, RaftNode raft, Appl
     /// <summary>The part of <see cref="_bytesSince"/> that was applied since entries last left the memory.</summary>
     private long _bytesInMemory;
 
-    /// <summary>Whether a follower needs a snapshot, and the newest one is damaged or ends before the log in memory.</summary>
-    private bool _isNeeded;
+    private bool _isDamaged;
+
+    /// <summary>The messages for followers that need the next snapshot, because the newest ends before the log in memory.</summary>
+    private readonly SortedDictionary<NodeId, InstallSnapshot> _awaited = [];
 
     /// <summary>Who waits for a snapshot of the present state, and who for the one that is being written.</summary>
     private readonly List<ClientDefragment> _defragmentRequests = [];
@@ -54,7 +56,8 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, RaftNode raft, Appl
         _receiving.Applied(applied.Last.Index);
         if (_saving is not null) return;
         ulong entries = applied.Last.Index.Value - _newest.Value;
-        if (_defragmentRequests.Count > 0 || _isNeeded || policy.IsDue(entries, _bytesSince, applied.Root.Size))
+        bool isNeeded = _defragmentRequests.Count > 0 || _awaited.Count > 0 || _isDamaged;
+        if (isNeeded || policy.IsDue(entries, _bytesSince, applied.Root.Size))
         {
             Save();
         }
@@ -70,7 +73,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, RaftNode raft, Appl
         _served.AddRange(_defragmentRequests);
         _defragmentRequests.Clear();
         _saving = AppliedBase;
-        (_bytesSince, _bytesInMemory, _isNeeded) = (0, 0, false);
+        (_bytesSince, _bytesInMemory, _isDamaged) = (0, 0, false);
         outbox.SnapshotTasks.Add(new SaveSnapshot(applied.Capture(), KeepFrom: Needed(applied.Last.Index)));
     }
 
@@ -78,16 +81,21 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, RaftNode raft, Appl
     /// The snapshot is durable, so now the log on the disk may remove entries. If a newer snapshot had arrived from another
     /// member, this one was not written, and cannot be sent.
     /// </summary>
-    private void Saved(SnapshotSaved happened)
+    private void Saved(SnapshotSaved happened, MonotonicTime now)
     {
         LogBase saved = _saving!;
         _saving = null;
         foreach (ClientDefragment request in _served) request.Succeed(true);
         _served.Clear();
+        InstallSnapshot[] awaited = [.. _awaited.Values];
+        _awaited.Clear();
         if (!happened.IsWritten) return;
 
         _newest = LogIndex.Larger(_newest, saved.Last.Index);
         outbox.FirstNeeded = Compact(saved).Next;
+
+        // By the time that the protocol asks again, further entries may have left the memory.
+        foreach (InstallSnapshot message in awaited) _sending.Begin(message with { Snapshot = saved }, now);
     }
 
     /// <summary>
@@ -117,24 +125,24 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, RaftNode raft, Appl
 
     /// <summary>
     /// Starts to send a snapshot. The protocol's message waits until the snapshot is durable at its receiver. If the entries
-    /// have left the memory without a snapshot, one is written for a follower that responds, and the protocol asks again.
+    /// have left the memory without a snapshot, one is first written, but only for a follower that responds.
     /// </summary>
     public void Send(InstallSnapshot message, MonotonicTime now)
     {
         if (message.Snapshot.Last.Index <= _newest || _sending.IsSendingTo(message.To)) _sending.Begin(message, now);
-        else _isNeeded |= _saving is null && !raft.IsSilent(message.To, now);
+        else if (!raft.IsSilent(message.To, now)) _awaited[message.To] = message;
     }
 
     public void Receive(NodeId from, SnapshotPartFrame part) => _receiving.Receive(from, part, applied.Last.Index);
 
     public void Receive(NodeId from, SnapshotPartResponseFrame response, MonotonicTime now) => _sending.HandleResponse(from, response, now);
 
-    public void Handle(SnapshotResult result)
+    public void Handle(SnapshotResult result, MonotonicTime now)
     {
         switch (result)
         {
             case SnapshotSaved saved:
-                Saved(saved);
+                Saved(saved, now);
                 break;
             case SnapshotPartRead read:
                 _sending.Read(read, raft.Round);
@@ -144,7 +152,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, RaftNode raft, Appl
                 break;
             case SnapshotChecked check:
                 _sending.Checked(check);
-                _isNeeded |= check.Fault is not null;
+                _isDamaged |= check.Fault is not null;
                 break;
         }
     }
@@ -177,7 +185,11 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, RaftNode raft, Appl
     public void ExpireOverdue(MonotonicTime now) => _sending.ExpireOverdue(raft, now);
 
     /// <summary>Stops sending snapshots, because this member no longer leads.</summary>
-    public void StopSending() => _sending.Stop();
+    public void StopSending()
+    {
+        _sending.Stop();
+        _awaited.Clear();
+    }
 
     private LogIndex Needed(LogIndex index) => _sending.Oldest is { } sent ? LogIndex.Smaller(sent, index) : index;
 }

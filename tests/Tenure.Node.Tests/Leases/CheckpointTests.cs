@@ -27,6 +27,22 @@ public sealed class CheckpointTests
     private Lease? Stored => _cluster.Leader.Root.FindLease(Id);
 
     [Fact]
+    public void Very_many_leases_are_examined_for_checkpoints_in_parts()
+    {
+        StoreMachine store = new();
+        for (int id = 1; id <= Grantor.MaxInBatch + 1; id++) store.Stage(new LeaseGrantCommand(new LeaseId(id), 60));
+        StoreRoot root = store.Publish();
+        Grantor grantor = new(TimeSpan.Zero);
+        grantor.Promote(root.ScanLeases(), MonotonicTime.Zero);
+        Checkpointer checkpointer = new(new CheckpointPolicy(Interval, () => null), grantor, _ => { }, MonotonicTime.Zero);
+        foreach (Lease lease in root.ScanLeases().SkipLast(1)) checkpointer.Restarted(lease.Id);
+
+        checkpointer.Next(root, MonotonicTime.Zero + Interval).ShouldBeNull();
+
+        checkpointer.Next(root, MonotonicTime.Zero + Interval).ShouldNotBeNull().Checkpoints.ShouldHaveSingleItem();
+    }
+
+    [Fact]
     public void A_lease_ends_although_all_members_restart_again_and_again()
     {
         MonotonicTime granted = _cluster.Now;

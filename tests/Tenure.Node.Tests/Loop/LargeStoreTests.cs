@@ -16,7 +16,7 @@ public sealed class LargeStoreTests
 
     private static readonly SnapshotPolicy Policy = new(Entries: 10, Bytes: 20_000) { SmallStoreBytes = 0 };
 
-    private readonly CoreCluster _cluster = new(3, Policy) { MaxRecoveredBytes = Policy.Bytes };
+    private readonly CoreCluster _cluster = new(3, Policy, maxInflightBytes: 10_000) { MaxRecoveredBytes = Policy.Bytes };
     private readonly NodeCore _leader;
     private readonly NodeCore _follower;
     private readonly int _snapshotsBefore;
@@ -69,6 +69,23 @@ public sealed class LargeStoreTests
     }
 
     [Fact]
+    public void A_snapshot_for_a_follower_is_sent_before_further_entries_leave_the_memory()
+    {
+        _cluster.CutOff(_follower);
+        Write(Puts);
+        Revision missed = _leader.Root.Revision;
+
+        _cluster.Heal();
+        for (int steps = 0; steps < 150; steps++)
+        {
+            _cluster.Propose(_leader, Put());
+            _cluster.Run(TimeSpan.FromMilliseconds(10));
+        }
+
+        _follower.Root.Revision.ShouldBeGreaterThan(missed);
+    }
+
+    [Fact]
     public void Entries_that_have_left_the_memory_survive_a_restart_of_all_members()
     {
         Write(Puts);
@@ -79,11 +96,13 @@ public sealed class LargeStoreTests
         _cluster.RunUntil(() => _cluster.Alive.All(core => core.Root.Hash() == expected), "the members to recover");
     }
 
+    private static PutCommand Put() => new(Bytes.Utf8("small"), new Bytes(new byte[ValueBytes]));
+
     private void Write(int puts, bool compacts = false)
     {
         for (int i = 1; i <= puts; i++)
         {
-            _cluster.Finish(_cluster.Propose(_leader, new PutCommand(Bytes.Utf8("small"), new Bytes(new byte[ValueBytes]))));
+            _cluster.Finish(_cluster.Propose(_leader, Put()));
             if (compacts && i % 50 == 0) _cluster.Finish(_cluster.Propose(_leader, new CompactCommand(_leader.Root.Revision)));
             _leader.LogBytes.ShouldBeLessThan(Policy.MaxLogBytes);
         }

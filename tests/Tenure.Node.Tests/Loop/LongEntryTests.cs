@@ -201,6 +201,7 @@ public sealed class LongEntryTests
         _cluster.SlowAppliers.Add(_follower.Id);
         NodeCore restarted = _cluster.Start(_follower.Id, MemberTable.OfFirst([]));
         _cluster.RunUntil(() => restarted.Root.CompactRevision == _leader.Root.CompactRevision, "the compaction");
+        _cluster.Run(TimeSpan.FromMilliseconds(10));
         restarted.Root.Size.ShouldBeGreaterThan(_leader.Root.Size);
 
         _cluster.RunUntil(() => restarted.Root.Find(Bytes.Utf8("last")) is not null, "the next entry");
