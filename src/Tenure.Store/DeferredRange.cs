@@ -21,6 +21,9 @@ internal sealed record DeferredRange(Keyspace Keyspace, RangeQuery Query) : Comm
 
     private int Limit => Query.Limit is > 0 and < int.MaxValue ? (int)Query.Limit : int.MaxValue - 1;
 
+    /// <inheritdoc cref="Keyspace.ScanCost"/>
+    public int ScanCost(int max) => Keyspace.ScanCost(Query.Range, max, At);
+
     public override RangeResult Evaluated()
     {
         if (Query.Range.IsSingleKey)

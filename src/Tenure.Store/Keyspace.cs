@@ -31,7 +31,7 @@ internal readonly record struct Keyspace(
             yield break;
         }
 
-        var scan = Keys.From(range.Start);
+        var scan = Keys.From(range.Start, node => range.IsBeforeEnd(node.LastKey) && KeyTally.IsDeleted(node, revision));
         while (scan.MoveNext() && range.IsBeforeEnd(scan.Key))
         {
             if (scan.Value.At(revision) is { } version) yield return version;
@@ -42,7 +42,12 @@ internal readonly record struct Keyspace(
     public long Count(KeyRange range, Revision revision)
     {
         long count = 0;
-        var scan = Keys.From(range.Start);
+        var scan = Keys.From(range.Start, node =>
+        {
+            if (!range.IsBeforeEnd(node.LastKey) || KeyTally.Of(node).Newest > revision) return false;
+            count += KeyTally.Of(node).Live;
+            return true;
+        });
         while (scan.MoveNext() && range.IsBeforeEnd(scan.Key))
         {
             if (scan.Value.At(revision) is not null) count++;
@@ -52,14 +57,16 @@ internal readonly record struct Keyspace(
     }
 
     /// <summary>
-    /// Returns how many keys a scan of the range visits, including deleted ones. It stops counting above
-    /// <paramref name="max"/>, so it is cheap whatever the range is.
+    /// Returns how many keys a scan of the range visits, including deleted ones that no earlier reader has tallied. It stops
+    /// counting above <paramref name="max"/>, so it is cheap whatever the range is.
     /// </summary>
-    public int ScanCost(KeyRange range, int max)
+    /// <param name="revision">The revision of the scan; by default the latest.</param>
+    public int ScanCost(KeyRange range, int max, Revision revision = default)
     {
         if (range.IsSingleKey) return 1;
         int cost = 0;
-        var scan = Keys.From(range.Start);
+        Revision at = revision > Revision.None ? revision : Revision;
+        var scan = Keys.From(range.Start, node => node.Tally is { Live: 0 } tally && tally.Newest <= at && range.IsBeforeEnd(node.LastKey));
         while (cost <= max && scan.MoveNext() && range.IsBeforeEnd(scan.Key)) cost++;
         return cost;
     }

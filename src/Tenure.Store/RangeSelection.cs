@@ -35,8 +35,10 @@ internal static class RangeSelection
         Comparison<KeyValue> order = (left, right) =>
             Compare(left, right, query.Target) is not 0 and var byTarget ? direction * Math.Sign(byTarget) : left.Key.CompareTo(right.Key);
         List<KeyValue> best = [];
+        KeyValue? worst = null;
         foreach (KeyValue version in found)
         {
+            if (worst is not null && order(version, worst) > 0) continue;
             best.Add(version);
             if (best.Count >= 2L * wanted) SortAndCut();
         }
@@ -47,7 +49,9 @@ internal static class RangeSelection
         void SortAndCut()
         {
             best.Sort(order);
-            if (best.Count > wanted) best.RemoveRange(wanted, best.Count - wanted);
+            if (best.Count <= wanted) return;
+            best.RemoveRange(wanted, best.Count - wanted);
+            worst = best[^1];
         }
     }
 

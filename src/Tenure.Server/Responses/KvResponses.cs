@@ -78,7 +78,7 @@ internal sealed class KvResponses(IClusterNode node, ScanRunner scans, long maxL
     /// <summary>Counts keys and operations, and stops above <paramref name="max"/>.</summary>
     private static int CostOf(CommandResult result, int max)
     {
-        if (result is DeferredRange range) return range.Keyspace.ScanCost(range.Query.Range, max);
+        if (result is DeferredRange range) return range.ScanCost(max);
         if (result is not TransactionResult transaction) return (result as DeleteRangeResult)?.Previous.Count ?? 0;
         int cost = transaction.Results.Count;
         for (int i = 0; i < transaction.Results.Count && cost <= max; i++) cost += CostOf(transaction.Results[i], max - cost);

@@ -117,7 +117,7 @@ internal sealed class ResponseBuilder(ScanRunner scans, CancellationToken cancel
     {
         List<KeyValue>? kept = [];
         long length = 0;
-        _inlineCost += range.Keyspace.ScanCost(range.Query.Range, ScanRunner.MaxInlineCost - _inlineCost);
+        _inlineCost += range.ScanCost(ScanRunner.MaxInlineCost - _inlineCost);
         bool isCostly = _inlineCost > ScanRunner.MaxInlineCost && !range.Query.Range.IsSingleKey;
         (long count, bool more) = await scans.RunAsync(isCostly, () => range.Evaluate(Add), cancellationToken);
         _length += length;

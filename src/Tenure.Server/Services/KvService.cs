@@ -41,7 +41,7 @@ internal sealed class KvService(IClusterNode node, Proposals proposals, Response
         GrpcReply<DeferredRange> read = await ReadAsync(request, cancellationToken);
         if (read.Value is not { } range) return read.Status;
 
-        bool isCostly = range.Keyspace.ScanCost(range.Query.Range, ScanRunner.MaxInlineCost) > ScanRunner.MaxInlineCost;
+        bool isCostly = range.ScanCost(ScanRunner.MaxInlineCost) > ScanRunner.MaxInlineCost;
         (long count, bool more) = await results.Scans.RunAsync(isCostly, () => range.Evaluate(_ => { }), cancellationToken);
         await responses.BeginSeriesAsync(count > 1 ? StreamBytes + ResponseBuilder.SortBytes(range, count) : 0, cancellationToken);
         RangeResponse rest = new() { Header = headers.At(range.Revision), More = more, Count = count };

@@ -24,7 +24,8 @@ internal readonly struct PersistentTree<TKey, TValue, TOrder>(TreeNode<TKey> roo
     }
 
     /// <summary>Returns all entries from <paramref name="key"/> on, in order.</summary>
-    public TreeScan<TKey, TValue, TOrder> From(TKey key) => new(Root, key);
+    /// <param name="skips">Gets each subtree after the first leaf before the scan enters it, and may leave it out.</param>
+    public TreeScan<TKey, TValue, TOrder> From(TKey key, Func<TreeNode<TKey>, bool>? skips = null) => new(Root, key, skips);
 
     /// <summary>
     /// Returns the position of the key in a leaf. If the key is missing, returns the complement of the position where

@@ -168,9 +168,15 @@ internal sealed class TreeEditor<TKey, TValue, TOrder>(PersistentTree<TKey, TVal
         _ => root,
     };
 
+    /// <summary>Returns the node or its copy, ready to be changed. Each change passes here for all nodes on its path.</summary>
     private TreeNode<TKey> Owned(TreeNode<TKey> node)
     {
-        if (node.Owner == _edit) return node;
+        if (node.Owner == _edit)
+        {
+            node.Tally = null;
+            return node;
+        }
+
         return node is TreeBranch<TKey> branch
             ? new TreeBranch<TKey>(Edit, branch.Keys, branch.Children.AsSpan().ToArray())
             : new TreeLeaf<TKey, TValue>(Edit, node.Keys, ((TreeLeaf<TKey, TValue>)node).Values.AsSpan().ToArray());

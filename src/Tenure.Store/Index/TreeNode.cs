@@ -15,6 +15,12 @@ internal abstract class TreeNode<TKey>(object owner, TKey[] keys)
     public TKey[] Keys { get; set; } = keys;
 
     public int Count => Keys.Length;
+
+    /// <summary>The greatest key below this node, which must not be empty.</summary>
+    public TKey LastKey => this is TreeBranch<TKey> branch ? branch.Children[^1].LastKey : Keys[^1];
+
+    /// <summary>Null until a reader of keys needs it, and again after each change below this node.</summary>
+    public KeyTally? Tally { get; set; }
 }
 
 internal sealed class TreeLeaf<TKey, TValue>(object owner, TKey[] keys, TValue[] values) : TreeNode<TKey>(owner, keys)

@@ -6,11 +6,13 @@ internal struct TreeScan<TKey, TValue, TOrder>
 {
     // With 32 entries per node, a tree with six levels has more keys than any machine can store.
     private readonly List<(TreeBranch<TKey> Branch, int Child)> _path = new(6);
+    private readonly Func<TreeNode<TKey>, bool>? _skips;
     private TreeLeaf<TKey, TValue> _leaf;
     private int _index;
 
-    public TreeScan(TreeNode<TKey> root, TKey from)
+    public TreeScan(TreeNode<TKey> root, TKey from, Func<TreeNode<TKey>, bool>? skips)
     {
+        _skips = skips;
         TreeNode<TKey> node = root;
         while (node is TreeBranch<TKey> branch)
         {
@@ -41,24 +43,25 @@ internal struct TreeScan<TKey, TValue, TOrder>
         while (_path.Count > 0)
         {
             (TreeBranch<TKey> branch, int child) = _path[^1];
-            _path.RemoveAt(_path.Count - 1);
-            if (child + 1 >= branch.Count) continue;
-            Descend(branch, child + 1);
+            if (++child == branch.Count)
+            {
+                _path.RemoveAt(_path.Count - 1);
+                continue;
+            }
+
+            _path[^1] = (branch, child);
+            TreeNode<TKey> node = branch.Children[child];
+            if (_skips?.Invoke(node) == true) continue;
+            if (node is TreeBranch<TKey> below)
+            {
+                _path.Add((below, -1));
+                continue;
+            }
+
+            _leaf = (TreeLeaf<TKey, TValue>)node;
+            _index = -1;
             return true;
         }
         return false;
-    }
-
-    private void Descend(TreeBranch<TKey> branch, int child)
-    {
-        _path.Add((branch, child));
-        TreeNode<TKey> node = branch.Children[child];
-        while (node is TreeBranch<TKey> below)
-        {
-            _path.Add((below, 0));
-            node = below.Children[0];
-        }
-        _leaf = (TreeLeaf<TKey, TValue>)node;
-        _index = -1;
     }
 }
