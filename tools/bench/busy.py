@@ -17,7 +17,6 @@ import ctypes
 import importlib
 import math
 import os
-import pathlib
 import re
 import shlex
 import signal
@@ -152,8 +151,7 @@ class Cluster(contextlib.ExitStack):
         return max([(await self.status(host)).term for host in self.hosts])
 
     def cpu_seconds(self):
-        stats = [pathlib.Path(f"/proc/{member.process.pid}/stat").read_text().rpartition(")")[2].split() for member in self.members.values()]
-        return sum(int(stat[11]) + int(stat[12]) for stat in stats) / os.sysconf("SC_CLK_TCK")
+        return sum(member.cpu_seconds() for member in self.members.values())
 
 
 async def beside_renewals(cluster, clients, interval, load):

@@ -6,6 +6,7 @@ import argparse
 import asyncio
 import collections
 import contextlib
+import functools
 import importlib
 import itertools
 import json
@@ -36,6 +37,15 @@ def field(number, value):
     return varint(number << 3) + varint(value) if isinstance(value, int) else varint(number << 3 | 2) + varint(len(value)) + value
 
 
+@functools.cache
+def header_block(method, token):
+    def text(value):
+        return (bytes([len(value)]) if len(value) < 127 else b"\x7f" + varint(len(value) - 127)) + value.encode()
+    headers = {":method": "POST", ":scheme": "http", ":path": f"/{method}", ":authority": "127.0.0.1",
+               "content-type": "application/grpc", "te": "trailers", "token": token}
+    return b"".join(b"\0" + text(name) + text(value) for name, value in headers.items() if value)
+
+
 class Call:
     def __init__(self, connection, number):
         self.connection, self.number, self.responses = connection, number, asyncio.StreamReader()
@@ -57,7 +67,7 @@ class Connection:
     """As much of HTTP/2 as these calls need, because Python has no gRPC client of its own."""
 
     def __init__(self, reader, writer, token):
-        self.writer, self.token, self.calls = writer, token, {}
+        self.writer, self.token, self.calls, self.numbers, self.unsent = writer, token, {}, itertools.count(1, 2), []
         self.stream_window, self.used, self.changed = DEFAULT_WINDOW, collections.Counter(), asyncio.Event()
         writer.write(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
         self.write(SETTINGS, 0, 0, struct.pack(">HI", INITIAL_WINDOW, 1 << 30))
@@ -69,7 +79,15 @@ class Connection:
         self.writer.transport.abort()
 
     def write(self, kind, flags, stream, payload):
-        self.writer.write(struct.pack(">IBI", len(payload) << 8 | kind, flags, stream) + payload)
+        if not self.unsent:
+            asyncio.get_running_loop().call_soon(self.flush)
+        self.unsent += struct.pack(">IBI", len(payload) << 8 | kind, flags, stream), payload
+
+    def flush(self):
+        """The frames of concurrent calls share a packet, as in gRPC's own clients."""
+        if not self.writer.is_closing():
+            self.writer.write(b"".join(self.unsent))
+        self.unsent.clear()
 
     async def read(self, reader):
         while True:
@@ -78,7 +96,8 @@ class Connection:
             if kind == DATA:
                 self.calls[stream].responses.feed_data(payload)
             elif kind == RESET or kind == HEADERS and flags & END_STREAM:
-                self.calls[stream].responses.feed_eof()
+                if call := self.calls.pop(stream, None):
+                    call.responses.feed_eof()
             elif kind == PING and not flags & ACK:
                 self.write(PING, ACK, 0, payload)
             elif kind == SETTINGS and not flags & ACK:
@@ -90,6 +109,7 @@ class Connection:
                 self.changed.set()
 
     async def send(self, stream, data, is_last):
+        data = memoryview(data)
         while data:
             while (room := min(MAX_FRAME, DEFAULT_WINDOW - self.used[0], self.stream_window - self.used[stream])) <= 0:
                 self.changed.clear()
@@ -99,13 +119,9 @@ class Connection:
             self.write(DATA, END_STREAM if is_last and not data else 0, stream, part)
 
     def open(self, method):
-        def text(value):
-            return (bytes([len(value)]) if len(value) < 127 else b"\x7f" + varint(len(value) - 127)) + value.encode()
-        headers = {":method": "POST", ":scheme": "http", ":path": f"/{method}", ":authority": "127.0.0.1",
-                   "content-type": "application/grpc", "te": "trailers", "token": self.token}
-        call = Call(self, 2 * len(self.calls) + 1)
+        call = Call(self, next(self.numbers))
         self.calls[call.number] = call
-        self.write(HEADERS, END_HEADERS, call.number, b"".join(b"\0" + text(name) + text(value) for name, value in headers.items() if value))
+        self.write(HEADERS, END_HEADERS, call.number, header_block(method, self.token))
         return call
 
     async def call(self, method, message):

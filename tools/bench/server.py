@@ -75,6 +75,10 @@ class Member:
             self.start()
             os.remove(f"{self.files}.restart")
 
+    def cpu_seconds(self):
+        # Linux has a clock for the CPU time of each process, which is more exact than the ticks in /proc.
+        return time.clock_gettime(~self.process.pid << 3 | 2)
+
     def peak_mib(self):
         return int(re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{self.process.pid}/status").read_text())[1]) / 1024
 
@@ -88,8 +92,8 @@ class Clusters(contextlib.ExitStack):
         self.variables = {name: value for name, value in os.environ.items() if not name.startswith("ETCDCTL_")}
         self.folder = self.enter_context(tempfile.TemporaryDirectory())
 
-    def start(self, servers, size=3, tls=False):
-        flags = self.create_certificate() if tls else []
+    def start(self, servers, size=3, tls=False, mutual=False):
+        flags = self.create_certificate(mutual) if tls else []
         for name, server in servers.items():
             with contextlib.ExitStack() as sockets:
                 listeners = [sockets.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(2 * size)]
@@ -105,13 +109,14 @@ class Clusters(contextlib.ExitStack):
                 self.callback(member.kill)
             self.leader(name)
 
-    def create_certificate(self):
+    def create_certificate(self, mutual):
         certificate, key = f"{self.folder}/server.pem", f"{self.folder}/server.key"
         subprocess.run([
             "openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=bench",
             "-addext", "subjectAltName=IP:127.0.0.1", "-out", certificate, "-keyout", key], check=True, capture_output=True)
-        self.variables["ETCDCTL_CACERT"] = certificate
-        return ["--cert-file", certificate, "--key-file", key,
+        self.variables |= {"ETCDCTL_CACERT": certificate, "ETCDCTL_CERT": certificate, "ETCDCTL_KEY": key}
+        checks = ["--client-cert-auth", "--trusted-ca-file", certificate, "--peer-client-cert-auth"] if mutual else []
+        return ["--cert-file", certificate, "--key-file", key, *checks,
                 "--peer-cert-file", certificate, "--peer-key-file", key, "--peer-trusted-ca-file", certificate]
 
     def endpoints(self, name):
