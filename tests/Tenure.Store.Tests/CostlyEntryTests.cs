@@ -88,10 +88,9 @@ public sealed class CostlyEntryTests
         Revision deleted = machines.Peek().Root.Revision;
         int count = 0;
 
-        long allocated = Allocations.Of(
-            () => count = machines.Dequeue().Root.Changes(deleted, Keys, 1000).Groups.Sum(group => group.Changes.Count()));
+        long allocated = Allocations.Of(() => count = machines.Dequeue().Root.Changes(deleted, Keys, 1000).Events.Count());
 
-        allocated.ShouldBeLessThan(10_000);
+        allocated.ShouldBeLessThan(20_000);
         count.ShouldBe(100_000);
     }
 

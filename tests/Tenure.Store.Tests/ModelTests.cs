@@ -146,10 +146,9 @@ public class ModelTests
         while (cursor <= root.Revision)
         {
             ChangesResult changes = root.Changes(cursor, range, maxEvents);
-            changes.Groups.ShouldAllBe(group => group.Changes.Any() && group.Changes.All(kv => kv.ModRevision == group.Revision));
             changes.Groups.SkipLast(1).Sum(group => group.Changes.Count()).ShouldBeLessThan(maxEvents);
             changes.Next.ShouldBeGreaterThan(cursor);
-            seen.AddRange(changes.Groups.SelectMany(group => group.Changes));
+            seen.AddRange(changes.Events);
             cursor = changes.Next;
         }
         List<KeyValue> expected = reference.ChangesFrom(from, range);

@@ -180,7 +180,7 @@ public class SnapshotTests
         for (long revision = Math.Max(1, root.CompactRevision.Value); revision <= root.Revision.Value; revision++)
             lines.Add(ResultText.Of(root.Range(new RangeQuery(KeyRange.All) { Revision = new(revision) })));
         ChangesResult changes = root.Changes(root.CompactRevision, KeyRange.All, int.MaxValue);
-        lines.AddRange(changes.Groups.SelectMany(group => group.Changes).Select(change => $"{change} after {root.Previous(change)}"));
+        lines.AddRange(changes.Events.Select(change => $"{change} after {root.Previous(change)}"));
         lines.AddRange(root.Leases().Select(lease => $"{lease} {string.Join(' ', root.AttachedKeys(lease.Id))}"));
         return string.Join('\n', lines);
     }

@@ -37,6 +37,13 @@ internal static class StoreTestExtensions
 
     public static long Revision(this StoreMachine machine) => machine.Root.Revision.Value;
 
+    extension(ChangesResult changes)
+    {
+        /// <summary>The events of each revision that has any.</summary>
+        public IEnumerable<ChangeGroup> Groups =>
+            changes.Events.GroupBy(change => change.ModRevision).Select(group => new ChangeGroup(group.Key, group));
+    }
+
     /// <summary>A store in which each of the keys was put, in this order, from revision 2 on.</summary>
     public static StoreMachine With(params string[] keys)
     {
@@ -45,3 +52,5 @@ internal static class StoreTestExtensions
         return machine;
     }
 }
+
+internal readonly record struct ChangeGroup(Revision Revision, IEnumerable<KeyValue> Changes);

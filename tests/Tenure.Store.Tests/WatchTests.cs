@@ -56,7 +56,7 @@ public class WatchTests
         StoreMachine machine = With("a");
         machine.Apply(Put("a", "2"));
         machine.Apply(Delete("a"));
-        KeyValue[] changes = [.. machine.Root.Changes(new(2), KeyRange.All, 10).Groups.SelectMany(group => group.Changes)];
+        KeyValue[] changes = [.. machine.Root.Changes(new(2), KeyRange.All, 10).Events];
         changes.Select(machine.Root.Previous).Select(kv => kv?.Value.ToString()).ShouldBe([null, "v", "2"]);
     }
 

@@ -47,6 +47,8 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
     /// <summary>Whether the client got a message about this watch since the last progress report.</summary>
     public bool WasActive { get; set; }
 
+    public bool HasEnded { get; set; }
+
     /// <summary>The registration at the node. It is disposed of when the watch ends.</summary>
     public IDisposable? Registration { get; set; }
 

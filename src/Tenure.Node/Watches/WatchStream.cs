@@ -125,11 +125,10 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         for (int turns = _watches.Count; _woken.TryDequeue(out KeyWatch? watch);)
         {
             watch.Dequeued();
-            // A watch that has ended may still be in the queue, and another one may already have its id. Skip it.
-            // Otherwise it would wake the stream forever if there is no other watch.
-            if (_watches.GetValueOrDefault(watch.Id) != watch) continue;
+            // A watch that has ended may still be in the queue. It would wake the stream forever if there is no other watch.
+            if (watch.HasEnded) continue;
             foreach (WatchResult response in Advance(watch)) yield return response;
-            if (watch.Next <= node.Root.Revision && !watch.HasSeenAll && _watches.ContainsKey(watch.Id)) watch.Queue();
+            if (!watch.HasSeenAll && !watch.HasEnded && watch.Next <= node.Root.Revision) watch.Queue();
             if (--turns == 0) break;
         }
 
@@ -146,7 +145,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
             bool isQuiet = !watch.WasActive;
             if (isQuiet)
                 foreach (WatchResult response in Advance(watch)) yield return response;
-            isQuiet &= !watch.WasActive && _watches.ContainsKey(watch.Id);
+            isQuiet &= !watch.WasActive && !watch.HasEnded;
             watch.WasActive = false;
 
             // A watch that begins in the future or is far behind has no progress to report.
@@ -172,8 +171,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
 
     public void Dispose()
     {
-        foreach (KeyWatch watch in _watches.Values) watch.Registration?.Dispose();
-        _watches.Clear();
+        foreach (KeyWatch watch in _watches.Values.ToArray()) End(watch);
     }
 
     /// <summary>Returns all changes for a watch that one read can find, or its end.</summary>
@@ -218,55 +216,46 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
             yield break;
         }
 
-        foreach (WatchChanges response in Responses(watch, root, changes))
+        // Each response contains the revision up to which it is complete. There is none without changes of interest.
+        List<WatchEvent> events = [];
+        (int count, long length, Revision last) = (0, 0, Revision.None);
+        foreach (KeyValue change in changes.Events)
         {
-            watch.WasActive = true;
-            yield return response;
+            if (length >= TargetLength && change.ModRevision != last)
+            {
+                yield return Response(watch, root, changes, events, last);
+                (events, count, length) = ([], 0, 0);
+            }
+
+            WatchEvent happened = EventOf(watch, root, change);
+            if (events.Count <= MaxListedEvents) events.Add(happened);
+            length += change.Key.Length + change.Value.Length + (happened.Previous?.Value.Length ?? 0);
+            last = change.ModRevision;
+            // This is the last revision of the read, so the rest of it cannot change where a response ends.
+            if (++count > MaxEventsAtOnce) break;
         }
 
+        if (count > 0) yield return Response(watch, root, changes, events, length >= TargetLength ? last : changes.Next.Previous);
         watch.Advance(changes.Next, newest.Revision);
     }
 
-    /// <summary>
-    /// Returns the responses for one read. Each contains the revision up to which it is complete. There are none without
-    /// changes of interest.
-    /// </summary>
-    private static IEnumerable<WatchChanges> Responses(KeyWatch watch, StoreRoot root, ChangesResult changes)
+    /// <param name="first">The first events of the response. If they are too many for a list, there may be more.</param>
+    private static WatchChanges Response(KeyWatch watch, StoreRoot root, ChangesResult changes, List<WatchEvent> first, Revision through)
     {
-        List<WatchEvent> events = [];
-        int count = 0;
-        long length = 0;
-        foreach (ChangeGroup group in changes.Groups)
-        {
-            foreach (KeyValue change in group.Changes)
-            {
-                WatchEvent happened = EventOf(watch, root, change);
-                if (++count <= MaxListedEvents) events.Add(happened);
-                length += change.Key.Length + change.Value.Length + (happened.Previous?.Value.Length ?? 0);
-                // This is the last revision of the read, so the rest of it cannot change where a response ends.
-                if (count > MaxEventsAtOnce) break;
-            }
-
-            if (length < TargetLength) continue;
-            yield return Response(group.Revision);
-            (events, count, length) = ([], 0, 0);
-        }
-
-        if (count > 0) yield return Response(changes.Next.Previous);
-
-        WatchChanges Response(Revision through) => new(
-            watch.Id,
-            through,
-            count > MaxListedEvents ? Events(watch, root, changes, events[0].Change.ModRevision, through) : events,
-            watch.Request.TakesParts);
+        watch.WasActive = true;
+        IEnumerable<WatchEvent> events =
+            first.Count > MaxListedEvents ? Events(watch, root, changes, first[0].Change.ModRevision, through) : first;
+        return new(watch.Id, through, events, watch.Request.TakesParts);
     }
 
-    private static IEnumerable<WatchEvent> Events(KeyWatch watch, StoreRoot root, ChangesResult changes, Revision from, Revision through) =>
-        changes.Groups
-            .SkipWhile(group => group.Revision < from)
-            .TakeWhile(group => group.Revision <= through)
-            .SelectMany(group => group.Changes)
-            .Select(change => EventOf(watch, root, change));
+    private static IEnumerable<WatchEvent> Events(KeyWatch watch, StoreRoot root, ChangesResult changes, Revision from, Revision through)
+    {
+        foreach (KeyValue change in changes.Events)
+        {
+            if (change.ModRevision > through) yield break;
+            if (change.ModRevision >= from) yield return EventOf(watch, root, change);
+        }
+    }
 
     private static WatchEvent EventOf(KeyWatch watch, StoreRoot root, KeyValue change)
     {
@@ -294,6 +283,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     private void End(KeyWatch watch)
     {
         _watches.Remove(watch.Id);
+        watch.HasEnded = true;
         if (_awaited == watch) _awaited = null;
         Size -= SizeOf(watch.Request);
         watch.Registration?.Dispose();

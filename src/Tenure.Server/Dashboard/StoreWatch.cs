@@ -90,7 +90,7 @@ internal sealed class StoreWatch : IAsyncDisposable
         foreach (KeyValue change in root.AllChanges(next))
         {
             if (change.ModRevision < next || !ElectionBook.MayConcern(change)) continue;
-            Elections.Note(root.Changes(change.ModRevision, KeyRange.All, maxEvents: 1).Groups.First().Changes, now);
+            Elections.Note(root.Changes(change.ModRevision, KeyRange.All, maxEvents: 1).Events, now);
             next = change.ModRevision.Next;
         }
 

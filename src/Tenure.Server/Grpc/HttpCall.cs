@@ -47,7 +47,7 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 
     protected IFeatureCollection Features { get; } = features;
 
-    protected PipeWriter Body => Features.GetRequiredFeature<IHttpResponseBodyFeature>().Writer;
+    protected PipeWriter Body => field ??= Features.GetRequiredFeature<IHttpResponseBodyFeature>().Writer;
 
     /// <inheritdoc cref="ResponseHold.IsInsideMessage"/>
     protected bool IsInsideMessage => _hold?.IsInsideMessage == true;

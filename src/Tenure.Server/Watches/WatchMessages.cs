@@ -86,15 +86,17 @@ internal static class WatchMessages
             Canceled = true,
             CompactRevision = compacted.CompactRevision.Value,
         },
-        WatchChanges changes => new()
-        {
-            Header = headers.At(changes.Through),
-            WatchId = changes.Watch,
-            Events = { changes.Events.Select(ToMessage) },
-        },
+        WatchChanges changes => WithEvents(changes, headers),
         WatchProgress progress => new() { Header = headers.At(progress.At), WatchId = progress.Watch ?? NoWatch },
         _ => throw new InvariantException($"A stream of watches does not say {response.GetType().Name}."),
     };
+
+    private static Proto.WatchResponse WithEvents(WatchChanges changes, ResponseHeaders headers)
+    {
+        Proto.WatchResponse message = WithoutEvents(changes, headers);
+        foreach (WatchEvent happened in changes.Events) message.Events.Add(ToMessage(happened));
+        return message;
+    }
 
     private static Proto.WatchResponse WithoutEvents(WatchChanges changes, ResponseHeaders headers) =>
         new() { Header = headers.At(changes.Through), WatchId = changes.Watch };

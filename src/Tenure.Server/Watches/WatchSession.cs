@@ -113,9 +113,13 @@ internal sealed class WatchSession(
         {
             bool isBulk = result is LongReadAhead or WatchChanges { Events: not IReadOnlyCollection<WatchEvent> };
             if (isBulk) turns = Turns.Backlogs;
-            // What is already written must not wait for the next turn.
-            if (!turns.IsCompleted) await responses.FlushAsync(ended);
-            await turns;
+            if (!turns.IsCompleted)
+            {
+                // What is already written must not wait for the next turn.
+                await responses.FlushAsync(ended);
+                await turns;
+            }
+
             ended.ThrowIfCancellationRequested();
             if (result is LongReadAhead) continue;
             if (result is WatchForbidden { Watch: not null } forbidden)

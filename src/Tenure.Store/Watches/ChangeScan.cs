@@ -20,16 +20,18 @@ internal static class ChangeScan
         int end = Math.Min(events.Count, first + MaxEventsScanned);
         // A revision is never divided.
         if (end > first) end = EndOfRevision(events, end - 1);
-        List<int> found = [.. search.Find(first, end).Take(maxEvents)];
-        IEnumerable<int> rest = [];
-        if (found.Count == maxEvents)
+        List<KeyValue> found = [];
+        IEnumerable<KeyValue> changes = found;
+        foreach (int position in search.Find(first, end))
         {
-            end = EndOfRevision(events, found[^1]);
-            rest = search.Find(found[^1] + 1, end);
+            found.Add(events[position]);
+            if (found.Count < maxEvents) continue;
+            end = EndOfRevision(events, position);
+            changes = WithRest(found, search, position + 1, end);
+            break;
         }
 
-        IEnumerable<ChangeGroup> groups = Groups(events, found, rest);
-        return new(false, groups, end < events.Count ? events[end].ModRevision : current.Next);
+        return new(false, changes, end < events.Count ? events[end].ModRevision : current.Next);
     }
 
     /// <summary>Returns the first revision from <paramref name="from"/> on that may change a key. Its history knows that.</summary>
@@ -42,24 +44,9 @@ internal static class ChangeScan
             : keyspace.Revision.Next;
     }
 
-    /// <param name="rest">The further events of the last revision.</param>
-    private static IEnumerable<ChangeGroup> Groups(EventLog events, List<int> found, IEnumerable<int> rest)
-    {
-        for (int end = 0; end < found.Count;)
-        {
-            int start = end++;
-            Revision revision = events[found[start]].ModRevision;
-            while (end < found.Count && events[found[end]].ModRevision == revision) end++;
-            yield return new(revision, Changes(events, found, start, end, rest));
-        }
-    }
-
-    private static IEnumerable<KeyValue> Changes(EventLog events, List<int> found, int start, int end, IEnumerable<int> rest)
-    {
-        for (int index = start; index < end; index++) yield return events[found[index]];
-        if (end < found.Count) yield break;
-        foreach (int position in rest) yield return events[position];
-    }
+    /// <summary>The further events of the last revision are read from the log in each enumeration.</summary>
+    private static IEnumerable<KeyValue> WithRest(List<KeyValue> found, EventSearch search, int start, int end) =>
+        found.Concat(search.Find(start, end).Select(position => search.Events[position]));
 
     /// <summary>Returns the position after the last event of the same revision. Most revisions have only one.</summary>
     private static int EndOfRevision(EventLog events, int index)

@@ -25,6 +25,9 @@ internal static class GrpcFrame
 {
     public const int PrefixLength = 5;
 
+    /// <summary>A longer message would waste much of a block if it had to be in one piece.</summary>
+    private const int MaxShortLength = 512;
+
     /// <summary>
     /// Takes one frame off the front of <paramref name="buffer"/>. If the prefix names a length above
     /// <paramref name="maxMessageLength"/>, the frame is refused at once. So a peer cannot make us buffer a message that we
@@ -59,17 +62,32 @@ internal static class GrpcFrame
     /// <summary>Writes a frame. A caller that knows the length of the message saves its calculation.</summary>
     public static void Write(IBufferWriter<byte> writer, IMessage message, int? length = null)
     {
-        WritePrefix(writer, length ?? message.CalculateSize());
-        message.WriteTo(writer);
+        int size = length ?? message.CalculateSize();
+        if (size > MaxShortLength)
+        {
+            WritePrefix(writer, size);
+            message.WriteTo(writer);
+            return;
+        }
+
+        // Kestrel takes locks for each use of its buffer, which cost more than writing a short message.
+        Span<byte> frame = writer.GetSpan(PrefixLength + size);
+        EncodePrefix(frame, size);
+        message.WriteTo(frame.Slice(PrefixLength, size));
+        writer.Advance(PrefixLength + size);
     }
 
     /// <summary>Begins a frame. The caller writes the message.</summary>
     public static void WritePrefix(IBufferWriter<byte> writer, int length)
     {
-        Span<byte> prefix = writer.GetSpan(PrefixLength);
+        EncodePrefix(writer.GetSpan(PrefixLength), length);
+        writer.Advance(PrefixLength);
+    }
+
+    private static void EncodePrefix(Span<byte> prefix, int length)
+    {
         prefix[0] = 0;
         BinaryPrimitives.WriteUInt32BigEndian(prefix[1..], (uint)length);
-        writer.Advance(PrefixLength);
     }
 
     private static GrpcStatus? Refuse(byte compressed, uint length, int maxMessageLength) =>

@@ -345,7 +345,7 @@ public sealed class NodeCoreTests
 
         concerned.Count.ShouldBe(2);
         WakeUp wakeUp = concerned.Last!;
-        wakeUp.Root.Changes(wakeUp.Since, KeyRange.All, int.MaxValue).Groups.Count().ShouldBe(2);
+        wakeUp.Root.Changes(wakeUp.Since, KeyRange.All, int.MaxValue).Events.Count().ShouldBe(2);
         quiet.Count.ShouldBe(1, "what it slept through is none of its business, forgotten or not");
     }
 

@@ -47,7 +47,7 @@ internal sealed class StandInNode : IClusterNode
     public void WakeWatchers()
     {
         WakeUp wakeUp = new(WokenThrough.Next, Root);
-        KeyValue[] changes = [.. Root.Changes(wakeUp.Since, KeyRange.All, int.MaxValue).Groups.SelectMany(group => group.Changes)];
+        KeyValue[] changes = [.. Root.Changes(wakeUp.Since, KeyRange.All, int.MaxValue).Events];
         foreach ((KeyRange range, IWatcher watcher) in _watchers)
             if (changes.Any(change => range.Contains(change.Key))) watcher.Wake(wakeUp);
         WokenThrough = Root.Revision;

@@ -1,4 +1,5 @@
 using System.Text;
+using Tenure.Laws;
 using Tenure.Node.Watches;
 using Tenure.Store;
 
@@ -254,6 +255,35 @@ public sealed class WatchStreamTests : IDisposable
         Say(_stream.Cancel(0));
 
         Look().ShouldBe(["progress 1"]);
+    }
+
+    [Fact]
+    public void A_large_revision_is_complete_in_a_response_that_begins_just_before_the_end_of_a_read()
+    {
+        Say(_stream.Create(new WatchRequest(0, KeyRange.All, Revision.None)));
+        _node.Register();
+        _node.Apply([.. Enumerable.Range(0, 990).Select(i => Put($"a{i}", "")), Put("large", new string('v', 1 << 20))]);
+        _node.Apply(new TransactionCommand([], [.. Enumerable.Range(0, 100).Select(i => Put($"b{i}", ""))], []));
+
+        IEnumerable<WatchChanges> responses = _stream.ProcessWoken().OfType<WatchChanges>();
+
+        responses.Select(changes => (changes.Events.Count(), changes.Through.Value)).ShouldBe([(991, 992L), (100, 993L)]);
+    }
+
+    [Fact]
+    public void A_busy_watch_allocates_little_for_an_event()
+    {
+        const int watches = 100;
+        for (int i = 0; i < watches; i++) Watch("a");
+
+        long allocated = Allocations.Of(() =>
+        {
+            _node.Apply(Put("a", "1"));
+            _node.WakeWatchers();
+            _stream.ProcessWoken().Count().ShouldBe(watches);
+        });
+
+        (allocated / watches).ShouldBeLessThan(800);
     }
 
     private void Watch(string key, bool wantsProgress = false)
