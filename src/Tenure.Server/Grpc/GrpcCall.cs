@@ -6,6 +6,7 @@ using Tenure.Node.Tls;
 using Tenure.Server.Connections;
 using Tenure.Server.Http;
 using Tenure.Server.Responses;
+using Tenure.Server.Watches;
 using Tenure.Wire.Grpc;
 
 namespace Tenure.Server.Grpc;
@@ -76,7 +77,8 @@ internal sealed class GrpcCall(IFeatureCollection features, GrpcTraffic traffic)
 
         // Protobuf never says how much it will write, so it would get only small blocks.
         if (length >= BlockPool.LargeBytes) _ = Body.GetSpan(BlockPool.LargeBytes);
-        GrpcFrame.Write(Body, message, length);
+        if (message is ShortWatchResponse events) events.WriteFrame(Body);
+        else GrpcFrame.Write(Body, message, length);
         traffic.AddSent(length);
     }
 

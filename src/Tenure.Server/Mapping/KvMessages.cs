@@ -1,3 +1,4 @@
+using System.Numerics;
 using Google.Protobuf;
 using Tenure.Store;
 using Proto = Tenure.Wire.Protos;
@@ -29,6 +30,9 @@ internal static class KvMessages
     public static int LengthOf(KeyValue stored) =>
         LengthOf(stored.Key) + LengthOf(stored.Value) + LengthOf(stored.CreateRevision.Value) + LengthOf(stored.ModRevision.Value) +
         LengthOf(stored.Version) + LengthOf(stored.Lease.Value);
+
+    /// <summary>Returns the length of a number's field, whose tag has one byte.</summary>
+    public static int LengthOf(long number) => number == 0 ? 0 : 2 + (BitOperations.Log2((ulong)number) / 7);
 
     /// <summary>
     /// Divides a range into messages that a client can read one by one. As in etcd, only the last one has a header, so
@@ -95,6 +99,4 @@ internal static class KvMessages
     };
 
     private static int LengthOf(Bytes bytes) => bytes.IsEmpty ? 0 : LengthOf(bytes.Length) + bytes.Length;
-
-    private static int LengthOf(long number) => number == 0 ? 0 : 1 + CodedOutputStream.ComputeInt64Size(number);
 }

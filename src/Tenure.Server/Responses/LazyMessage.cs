@@ -1,6 +1,7 @@
 using System.Collections;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using Tenure.Server.Watches;
 
 namespace Tenure.Server.Responses;
 
@@ -47,7 +48,7 @@ internal sealed class LazyMessage(IMessage rest, int listField, IEnumerable<obje
     /// </summary>
     public static IEnumerable<(FieldDescriptor Field, IEnumerable Values)> FieldsOf(IMessage message)
     {
-        LazyMessage? lazy = message as LazyMessage;
+        LazyMessage? lazy = message as LazyMessage ?? (message as ShortWatchResponse)?.ToLazy();
         message = lazy?._rest ?? message;
         foreach (FieldDescriptor field in message.Descriptor.Fields.InFieldNumberOrder())
         {

@@ -63,6 +63,15 @@ internal static class ProtobufSteps
         }
     }
 
+    /// <summary>Returns how many bytes it has written.</summary>
+    public static int EncodeVarint(Span<byte> bytes, ulong value)
+    {
+        int length = 0;
+        for (; value >= 0x80; value >>= 7) bytes[length++] = (byte)(value | 0x80);
+        bytes[length++] = (byte)value;
+        return length;
+    }
+
     /// <summary>
     /// Protobuf begins with an empty <c>Advance</c>. After the first flush of a response, Kestrel refuses that until it
     /// has been asked for a buffer.
@@ -94,14 +103,6 @@ internal static class ProtobufSteps
     {
         int tag = EncodeVarint(bytes, WireFormat.MakeTag(field.FieldNumber, WireFormat.WireType.LengthDelimited));
         return tag + EncodeVarint(bytes[tag..], (uint)length);
-    }
-
-    private static int EncodeVarint(Span<byte> bytes, uint value)
-    {
-        int length = 0;
-        for (; value >= 0x80; value >>= 7) bytes[length++] = (byte)(value | 0x80);
-        bytes[length++] = (byte)value;
-        return length;
     }
 
     /// <summary>

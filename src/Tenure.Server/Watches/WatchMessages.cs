@@ -86,17 +86,18 @@ internal static class WatchMessages
             Canceled = true,
             CompactRevision = compacted.CompactRevision.Value,
         },
-        WatchChanges changes => WithEvents(changes, headers),
+        WatchChanges changes => new()
+        {
+            Header = headers.At(changes.Through),
+            WatchId = changes.Watch,
+            Events = { changes.Events.Select(ToMessage) },
+        },
         WatchProgress progress => new() { Header = headers.At(progress.At), WatchId = progress.Watch ?? NoWatch },
         _ => throw new InvariantException($"A stream of watches does not say {response.GetType().Name}."),
     };
 
-    private static Proto.WatchResponse WithEvents(WatchChanges changes, ResponseHeaders headers)
-    {
-        Proto.WatchResponse message = WithoutEvents(changes, headers);
-        foreach (WatchEvent happened in changes.Events) message.Events.Add(ToMessage(happened));
-        return message;
-    }
+    public static Proto.Event.Types.EventType TypeOf(WatchEvent happened) =>
+        happened.Change.IsTombstone ? Proto.Event.Types.EventType.Delete : Proto.Event.Types.EventType.Put;
 
     private static Proto.WatchResponse WithoutEvents(WatchChanges changes, ResponseHeaders headers) =>
         new() { Header = headers.At(changes.Through), WatchId = changes.Watch };
@@ -131,9 +132,9 @@ internal static class WatchMessages
         yield return part;
     }
 
-    private static Proto.Event ToMessage(WatchEvent happened) => new()
+    public static Proto.Event ToMessage(WatchEvent happened) => new()
     {
-        Type = happened.Change.IsTombstone ? Proto.Event.Types.EventType.Delete : Proto.Event.Types.EventType.Put,
+        Type = TypeOf(happened),
         Kv = KvMessages.ToMessage(happened.Change),
         PrevKv = happened.Previous is null ? null : KvMessages.ToMessage(happened.Previous),
     };

@@ -128,6 +128,12 @@ internal sealed class WatchSession(
                 continue;
             }
 
+            if (result is WatchChanges changes && ShortWatchResponse.TryCreate(headers.At(changes.Through), changes) is { } whole)
+            {
+                await responses.BufferAsync(whole, ended);
+                continue;
+            }
+
             foreach (IMessage message in await WatchMessages.ToMessagesAsync(result, headers, ended))
             {
                 await responses.BufferAsync(message, ended);

@@ -84,7 +84,7 @@ internal static class GrpcFrame
         writer.Advance(PrefixLength);
     }
 
-    private static void EncodePrefix(Span<byte> prefix, int length)
+    public static void EncodePrefix(Span<byte> prefix, int length)
     {
         prefix[0] = 0;
         BinaryPrimitives.WriteUInt32BigEndian(prefix[1..], (uint)length);
