@@ -75,6 +75,10 @@ internal sealed class WatchSession(
                 await SendAsync(stream, stream.ReportProgress(), ended);
                 progress = progressTimer.WaitForNextTickAsync(ended).AsTask();
             }
+
+            // The responses to a burst of requests share their packets.
+            if (request is not { IsCompletedSuccessfully: true, Result.Message: not null }) await responses.FlushAsync(ended);
+            responses.EndSeries();
         }
     }
 
@@ -102,7 +106,8 @@ internal sealed class WatchSession(
     }
 
     /// <summary>
-    /// Sends responses. Each is created only after the previous one was written, so a slow client causes little work.
+    /// Sends responses. Each is created only after the previous one was written, so a slow client causes little work. The caller
+    /// flushes the last ones, and ends the series.
     /// </summary>
     private async ValueTask SendAsync(WatchStream stream, IEnumerable<WatchResult> results, CancellationToken ended)
     {
@@ -140,8 +145,5 @@ internal sealed class WatchSession(
                 if (message is WatchResponse { Fragment: true }) await turns;
             }
         }
-
-        await responses.FlushAsync(ended);
-        responses.EndSeries();
     }
 }
