@@ -19,6 +19,7 @@ import collections
 import contextlib
 import functools
 import importlib
+import math
 import os
 import random
 import re
@@ -234,7 +235,11 @@ async def measure_once(server, scenario, tls):
     with Cluster() as cluster:
         await cluster.open(server, tls)
         term = await cluster.term()
-        await asyncio.wait_for(scenario(cluster, options.times), options.limit)
+        try:
+            await asyncio.wait_for(scenario(cluster, options.times), options.limit)
+        except (asyncio.TimeoutError, EOFError) as failure:
+            print(f"{server} did not complete the next table: {failure!r}\n")
+            return cluster.figures
         if (elections := await cluster.term() - term) or cluster.failed:
             print(f"{server} had {elections} new terms and {cluster.failed} failed calls, which distort the next table.\n")
         return cluster.figures | {"peak MiB of a member": max(member.peak_mib() for member in cluster.members[""])}
@@ -248,7 +253,7 @@ async def measure(names):
             for server in servers:
                 for row, figure in (await measure_once(server, *SCENARIOS[name])).items():
                     figures[row][server].append(figure)
-        medians = {row: [statistics.median(each) for each in results.values()] for row, results in figures.items()}
+        medians = {row: [statistics.median(results[server] or [math.nan]) for server in servers] for row, results in figures.items()}
         bench.print_table([f"{name}: µs of CPU for one", *servers, "first / last"], [
             [row, *(f"{each:,.{1 if each < 100 else 0}f}" for each in cells), f"{cells[0] / cells[-1]:.2f}"]
             for row, cells in medians.items()])
