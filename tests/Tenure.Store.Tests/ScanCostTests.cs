@@ -51,7 +51,8 @@ public sealed class ScanCostTests
         machine.Range(few);
         machine.Range(few with { CountOnly = true });
 
-        Leaves(Read(machine, few).Keyspace.Keys.Root).Count(leaf => leaf.Tally is not null).ShouldBeInRange(1, 10);
+        Bytes last = Leaves(Read(machine, few).Keyspace.Keys.Root).Last(leaf => leaf.Tally is not null).LastKey;
+        few.Range.Contains(last).ShouldBeTrue($"{last}");
     }
 
     [Fact]
