@@ -96,6 +96,9 @@ internal static class WatchMessages
         _ => throw new InvariantException($"A stream of watches does not say {response.GetType().Name}."),
     };
 
+    public static Proto.Event.Types.EventType TypeOf(WatchEvent happened) =>
+        happened.Change.IsTombstone ? Proto.Event.Types.EventType.Delete : Proto.Event.Types.EventType.Put;
+
     private static Proto.WatchResponse WithoutEvents(WatchChanges changes, ResponseHeaders headers) =>
         new() { Header = headers.At(changes.Through), WatchId = changes.Watch };
 
@@ -129,9 +132,9 @@ internal static class WatchMessages
         yield return part;
     }
 
-    private static Proto.Event ToMessage(WatchEvent happened) => new()
+    public static Proto.Event ToMessage(WatchEvent happened) => new()
     {
-        Type = happened.Change.IsTombstone ? Proto.Event.Types.EventType.Delete : Proto.Event.Types.EventType.Put,
+        Type = TypeOf(happened),
         Kv = KvMessages.ToMessage(happened.Change),
         PrevKv = happened.Previous is null ? null : KvMessages.ToMessage(happened.Previous),
     };

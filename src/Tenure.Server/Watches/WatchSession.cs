@@ -76,6 +76,10 @@ internal sealed class WatchSession(
                 await SendAsync(stream, stream.ReportProgress(), ended);
                 progress = progressTimer.WaitForNextTickAsync(ended).AsTask();
             }
+
+            // The responses to a burst of requests share their packets.
+            if (request is not { IsCompletedSuccessfully: true, Result.Message: not null }) await responses.FlushAsync(ended);
+            responses.EndSeries();
         }
     }
 
@@ -103,7 +107,8 @@ internal sealed class WatchSession(
     }
 
     /// <summary>
-    /// Sends responses. Each is created only after the previous one was written, so a slow client causes little work.
+    /// Sends responses. Each is created only after the previous one was written, so a slow client causes little work. The caller
+    /// flushes the last ones, and ends the series.
     /// </summary>
     private async ValueTask SendAsync(WatchStream stream, IEnumerable<WatchResult> results, CancellationToken ended)
     {
@@ -114,9 +119,13 @@ internal sealed class WatchSession(
         {
             bool isBulk = result is LongReadAhead or WatchChanges { Events: not IReadOnlyCollection<WatchEvent> };
             if (isBulk) turns = Turns.Backlogs;
-            // What is already written must not wait for the next turn.
-            if (!turns.IsCompleted) await responses.FlushAsync(ended);
-            await turns;
+            if (!turns.IsCompleted)
+            {
+                // What is already written must not wait for the next turn.
+                await responses.FlushAsync(ended);
+                await turns;
+            }
+
             ended.ThrowIfCancellationRequested();
             if (result is LongReadAhead) continue;
             if (result is WatchForbidden { Watch: not null } forbidden)
@@ -125,14 +134,18 @@ internal sealed class WatchSession(
                 continue;
             }
 
-            foreach (IMessage message in await WatchMessages.ToMessagesAsync(counts.Count(result), headers, ended))
+            WatchResult counted = counts.Count(result);
+            if (counted is WatchChanges changes && ShortWatchResponse.TryCreate(headers.At(changes.Through), changes) is { } whole)
+            {
+                await responses.BufferAsync(whole, ended);
+                continue;
+            }
+
+            foreach (IMessage message in await WatchMessages.ToMessagesAsync(counted, headers, ended))
             {
                 await responses.BufferAsync(message, ended);
                 if (message is WatchResponse { Fragment: true }) await turns;
             }
         }
-
-        await responses.FlushAsync(ended);
-        responses.EndSeries();
     }
 }
