@@ -21,6 +21,9 @@ internal sealed record NodeStatus(
     /// <summary>Whether this member knows of committed entries that it has not applied. A linearizable read waits for them.</summary>
     public bool IsBehind { get; init; }
 
+    /// <summary>Whether it applies a long entry, which is not overdue. That is no lag, because no other member does better.</summary>
+    public bool AwaitsLongEntry { get; init; }
+
     /// <inheritdoc cref="Loop.LagMonitor.Lag"/>
     public TimeSpan Lag { get; init; }
 

@@ -21,6 +21,7 @@ internal sealed class ApplyQueue
     private readonly HashSet<Bytes> _keys = [];
     private readonly HashSet<KeyRange> _ranges = [];
     private LogIndex _lastRuleChange;
+    private LogIndex _lastCheckpoints;
     private LogIndex _examined;
     private LogIndex _last;
 
@@ -32,11 +33,15 @@ internal sealed class ApplyQueue
     /// <summary>The next entry. It stays here until it is applied, so that nothing overtakes it unexamined.</summary>
     public Entry First => _entries.Peek();
 
+    /// <summary>The term of the last committed entry.</summary>
+    public Term LastTerm { get; private set; }
+
     public void Add(List<Entry> committed)
     {
         if (committed.Count == 0) return;
         foreach (Entry entry in committed) _entries.Enqueue(entry);
         _last = committed[^1].Index;
+        LastTerm = committed[^1].Term;
     }
 
     public void RemoveFirst()
@@ -58,6 +63,12 @@ internal sealed class ApplyQueue
     {
         Examine();
         return Contains(_lastRuleChange);
+    }
+
+    public bool WritesCheckpoints()
+    {
+        Examine();
+        return Contains(_lastCheckpoints);
     }
 
     public bool GrantsOrRevokes(LeaseId lease)
@@ -85,6 +96,7 @@ internal sealed class ApplyQueue
             if (command is LeaseGrantCommand grant) _leases[grant.Lease] = entry.Index;
             if (command is LeaseRevokeCommand revoke) _leases[revoke.Lease] = entry.Index;
             if (command is AccessCommand || entry.Kind == EntryKind.Configuration) _lastRuleChange = entry.Index;
+            if (command is LeaseCheckpointCommand) _lastCheckpoints = entry.Index;
             if (command is Operation operation) NoteKeys(operation);
         }
 

@@ -38,7 +38,10 @@ internal sealed class EntryApplier(
     public void RoleChanged(MonotonicTime now) => _longEntrySince = now;
 
     /// <summary>Whether this member leads, and applies nothing any more. It then lets no lease expire, and knows no new one.</summary>
-    public bool MustHandOver(MonotonicTime now) => raft.Role == Role.Leader && now - _longEntrySince >= applied.LongEntry?.Timeout;
+    public bool MustHandOver(MonotonicTime now) => raft.Role == Role.Leader && applied.IsBusy && !AwaitsLongEntry(now);
+
+    /// <inheritdoc cref="NodeStatus.AwaitsLongEntry"/>
+    public bool AwaitsLongEntry(MonotonicTime now) => now - _longEntrySince < applied.LongEntry?.Timeout;
 
     public void Apply(MonotonicTime now)
     {

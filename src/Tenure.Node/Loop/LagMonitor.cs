@@ -14,6 +14,9 @@ internal sealed class LagMonitor(RaftNode raft, Outbox outbox)
     /// <summary>The entry that is being timed, and since when it is known to be committed.</summary>
     private (LogIndex Index, MonotonicTime Since) _timed;
     private TimeSpan _lastLag;
+
+    /// <summary>The time of the last batch, if a long entry was being applied after it.</summary>
+    private MonotonicTime? _excusedFrom;
     private MonotonicTime _reportDue = MonotonicTime.LongAgo;
 
     public bool IsBehind { get; private set; }
@@ -27,8 +30,11 @@ internal sealed class LagMonitor(RaftNode raft, Outbox outbox)
         if (message is Heartbeat heartbeat) _committed = LogIndex.Larger(_committed, heartbeat.Commit);
     }
 
-    public void Advance(LogIndex applied, MonotonicTime now)
+    /// <param name="awaitsLongEntry">See <see cref="NodeStatus.AwaitsLongEntry"/>.</param>
+    public void Advance(LogIndex applied, bool awaitsLongEntry, MonotonicTime now)
     {
+        if (_excusedFrom is { } from) _timed.Since += now - from;
+        _excusedFrom = awaitsLongEntry ? now : null;
         bool wasBehind = IsBehind;
         _committed = LogIndex.Larger(_committed, raft.CommitIndex);
         IsBehind = raft.Leader != NodeId.None && applied < _committed;

@@ -234,18 +234,38 @@ internal sealed class LeaseHandler(
         if (Grantor.IsActive && query.Kind == LeaseQuestionKind.KeepAlive && IsAllowed(query)) Grantor.RenewalArrived(query.Lease);
     }
 
-    /// <summary>Responds to a renewal, or to the check of its key, if the entries that are not applied yet cannot affect it.</summary>
+    /// <summary>Responds to a question that the entries which are not applied yet cannot affect.</summary>
     private bool TryRespondEarly(PendingResponse pending, MonotonicTime now)
     {
         LeaseQuery query = pending.Frame.Query;
-        if (!Grantor.IsActive || query.Kind == LeaseQuestionKind.TimeToLive) return false;
+        // With an entry of its own term, a leader knows all committed ones.
+        if (!IsLeader || unapplied.LastTerm != raft.Term) return false;
         if (unapplied.ChangesRules() || unapplied.GrantsOrRevokes(query.Lease) || !IsAllowed(query)) return false;
-        if (query.Kind == LeaseQuestionKind.KeyExists && !WillStay(query.Key)) return false;
+        if (query.Kind == LeaseQuestionKind.KeyExists) return TryConfirmKey(pending);
+        if (!Grantor.IsActive) return TryRespondBeforePromotion(pending);
         Respond(pending, now);
         return true;
     }
 
-    private bool WillStay(Bytes key) => applied.Root.Find(key) is { } present && !unapplied.MayDelete(present);
+    private bool TryConfirmKey(PendingResponse pending)
+    {
+        if (applied.Root.Find(pending.Frame.Query.Key) is not { } present || unapplied.MayDelete(present)) return false;
+        Send(pending, default(LeaseResponse));
+        return true;
+    }
+
+    /// <summary>
+    /// This leader or a later one will restart the lease, and without a checkpoint with its full time. So a renewal needs no
+    /// record, and need not wait for a long entry of an earlier term.
+    /// </summary>
+    private bool TryRespondBeforePromotion(PendingResponse pending)
+    {
+        LeaseQuery query = pending.Frame.Query;
+        if (applied.Root.FindLease(query.Lease) is not { HasCheckpoint: false } lease || unapplied.WritesCheckpoints()) return false;
+        if (query.Kind == LeaseQuestionKind.KeepAlive) outbox.Operations.Renewed();
+        Send(pending, new LeaseResponse(lease.TtlSeconds, lease.TtlSeconds));
+        return true;
+    }
 
     private void Respond(PendingResponse pending, MonotonicTime now)
     {

@@ -163,6 +163,7 @@ internal sealed class NodeCore
         Condition = _disk.Condition | (Leader == NodeId.None ? MemberCondition.NoLeader : 0),
         IsUnavailable = _disk.IsLeftBehind,
         IsBehind = _lag.IsBehind,
+        AwaitsLongEntry = _applier.AwaitsLongEntry(_settledAt),
         Lag = _lag.Lag,
         WriteDelay = _proposals.OverloadDeadline is var due && due != MonotonicTime.Never ? _settledAt + RequestTimeout - due : default,
     };
@@ -289,7 +290,7 @@ internal sealed class NodeCore
         _defragments.Advance(_applied, now);
         _snapshots.TakeIfDue();
         _integrity.Advance(now);
-        _lag.Advance(Applied, now);
+        _lag.Advance(Applied, _applier.AwaitsLongEntry(now), now);
         _timeouts?.Announce(now);
         _disk.Issued(Outbox, Root.Size);
         ScheduleHandlers(now);

@@ -26,7 +26,7 @@ internal sealed class KvService(
 
     public async ValueTask<GrpcReply<IMessage>> RangeAsync(RangeRequest request, ServerCall call)
     {
-        if (IsKeyCheck(request) && node.Status.IsBehind && await TryCheckAtLeaderAsync(request, call.Cancellation) is { } count)
+        if (IsKeyCheck(request) && IsForLeader(request) && await TryCheckAtLeaderAsync(request, call.Cancellation) is { } count)
             return count;
 
         GrpcReply<DeferredRange> read = await ReadAsync(request, call.Cancellation);
@@ -96,13 +96,13 @@ internal sealed class KvService(
             .As(result => new CompactionResponse { Header = headers.At(result.Revision) });
     }
 
-    /// <summary>
-    /// Whether the request only counts one key. The library confirms each renewal with such a read. It adds a limit to learn
-    /// whether this member lags, so such a count must not go to the leader.
-    /// </summary>
+    /// <summary>Whether the request only counts one key. The library confirms each renewal with such a read.</summary>
     private static bool IsKeyCheck(RangeRequest request) =>
         request is { CountOnly: true, Key.Length: > 0 and <= LeaseQuery.MaxKeyLength }
-        && request.Equals(new RangeRequest { Key = request.Key, CountOnly = true });
+        && request.Equals(new RangeRequest { Key = request.Key, CountOnly = true, Limit = request.Limit });
+
+    /// <summary>The library adds a limit to learn whether this member lags, so that count has to wait for a lagging member's log.</summary>
+    private bool IsForLeader(RangeRequest check) => check.Limit == 0 ? node.Status.IsBehind : node.Status.AwaitsLongEntry;
 
     /// <summary>Returns null if the leader's version is too old for that.</summary>
     private async ValueTask<RangeResponse?> TryCheckAtLeaderAsync(RangeRequest request, CancellationToken cancellationToken)

@@ -61,8 +61,11 @@ internal sealed class LoadedCluster
         return World.Observations.Violation is null ? World.Leader : null;
     }
 
-    public void AddHolder(NodeMachine member) =>
-        new SteadyHolder(World, Transport, _availability, member, Grant()) { CountsKey = Scenario.HasPromptReads }.Renew();
+    public void AddHolder(NodeMachine member) => new SteadyHolder(World, Transport, _availability, member, Grant())
+    {
+        CountsKey = Scenario.HasPromptReads,
+        CountLimit = Scenario.Kind == LoadKind.LongEntries ? 1 : 0,
+    }.Renew();
 
     /// <summary>The leader must have no fault in this run.</summary>
     public void AddLateHolder(NodeMachine leader) => new LateHolder(World, leader, Grant()).Renew();

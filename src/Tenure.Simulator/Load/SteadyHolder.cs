@@ -22,6 +22,11 @@ internal sealed class SteadyHolder(
 
     public bool CountsKey { get; init; }
 
+    /// <summary>With a limit, a count waits for a member that lags.</summary>
+    public long CountLimit { get; init; }
+
+    private RangeRequest Count => new() { Key = ByteString.CopyFromUtf8(lease.Key), CountOnly = true, Limit = CountLimit };
+
     public void Renew()
     {
         TimeSpan sent = lease.Requested();
@@ -35,7 +40,7 @@ internal sealed class SteadyHolder(
 
     /// <summary>The first attempt may find a member that does not know yet that it lags, and then waits for its log.</summary>
     private void CountKey() =>
-        Call(EtcdMethods.Range, new RangeRequest { Key = ByteString.CopyFromUtf8(lease.Key), CountOnly = true }, attempts: 2, response =>
+        Call(EtcdMethods.Range, Count, attempts: 2, response =>
         {
             if (RangeResponse.Parser.ParseFrom(response).Count != 1)
                 world.Observations.Report(new Violation(HeldLease.Survival, $"the holder of lease {lease.Id:x} does not find its key"));

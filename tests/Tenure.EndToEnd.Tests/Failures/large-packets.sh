@@ -60,5 +60,5 @@ if grep 'replace the member' "$folder/doctor.log"; then exit 1; fi
 advice=$(grep -o 'ip link set dev INTERFACE mtu [0-9]*' "$folder/doctor.log" | head -n 1)
 ${advice/INTERFACE/lo}
 await responds 200 "$follower" /readyz
-await doctor_says 'no member has lost large packets'
+await doctor_says 'no member reports a link that drops large packets'
 await put "$follower"

@@ -43,7 +43,7 @@ public sealed class LongEntryTests
         ["with its next lease"] = [Deletion, new PutCommand(OwnKey, default) { Lease = Large }, new LeaseRevokeCommand(Large)],
     };
 
-    private readonly CoreCluster _cluster = new(3, Policy);
+    private readonly CoreCluster _cluster = new(3, Policy, checkpoints: new CheckpointPolicy(TimeSpan.FromHours(1), () => null));
     private readonly NodeCore _leader;
     private readonly NodeCore _follower;
 
@@ -71,6 +71,7 @@ public sealed class LongEntryTests
         {
             Promptly(Renewal).Found.ShouldNotBeNull();
             Promptly(KeyCheck).Found.ShouldNotBeNull();
+            Promptly(Renewal with { Kind = LeaseQuestionKind.TimeToLive }).Found.ShouldNotBeNull();
         }
 
         ClientRead read = _cluster.Read(_follower);
@@ -135,6 +136,48 @@ public sealed class LongEntryTests
         _cluster.StuckAppliers.Clear();
 
         _cluster.Finish(renewal).Found.ShouldBeNull();
+    }
+
+    [Fact]
+    public void A_new_leader_renews_leases_while_it_applies_a_long_entry_of_an_earlier_term()
+    {
+        ChangeLeaderDuring(Deletion);
+
+        for (MonotonicTime end = _cluster.Now + TimeSpan.FromSeconds(4); _cluster.Now < end;)
+        {
+            Promptly(Renewal).Found.ShouldBe(new LeaseResponse(2, 2));
+            Promptly(KeyCheck).Found.ShouldNotBeNull();
+        }
+
+        _cluster.StuckAppliers.Clear();
+        _cluster.Run(TimeSpan.FromSeconds(2));
+        _follower.Root.FindLease(Held).ShouldNotBeNull();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_new_leader_does_not_renew_a_lease_that_it_will_restart_from_a_checkpoint(bool isApplied)
+    {
+        LeaseCheckpointCommand checkpoint = new([new LeaseCheckpoint(Large, 1)]);
+        ChangeLeaderDuring(isApplied ? [checkpoint, checkpoint, Deletion] : [Deletion, checkpoint, checkpoint]);
+
+        ClientLeaseQuestion renewal = _cluster.Ask(_follower, Renewal with { Lease = Large });
+        _cluster.Run(TimeSpan.FromMilliseconds(200));
+
+        renewal.IsCompleted.ShouldBeFalse();
+    }
+
+    [Fact]
+    public void A_long_entry_counts_as_lag_only_when_it_is_overdue()
+    {
+        _cluster.StuckAppliers.Add(_follower.Id);
+        _cluster.Finish(_cluster.Propose(_leader, Deletion));
+
+        _cluster.Run(LongEntry.BaseTimeout / 2);
+        (_follower.ToStatus(0, 0) is { IsBehind: true, AwaitsLongEntry: true, IsLaggingFollower: false }).ShouldBeTrue();
+        _cluster.Run(LongEntry.BaseTimeout);
+        (_follower.ToStatus(0, 0) is { AwaitsLongEntry: false, IsLaggingFollower: true }).ShouldBeTrue();
     }
 
     [Fact]
@@ -218,6 +261,16 @@ public sealed class LongEntryTests
     private void Commit(params Command[] commands)
     {
         foreach (Command command in commands) _cluster.Finish(_cluster.Propose(_follower, command)).ShouldNotBeOfType<CommandFailure>();
+    }
+
+    /// <summary>Afterwards the follower leads, and has not finished the long entry among these.</summary>
+    private void ChangeLeaderDuring(params Command[] commands)
+    {
+        _cluster.StuckAppliers.Add(_follower.Id);
+        foreach (Command command in commands) _cluster.Finish(_cluster.Propose(_leader, command));
+        _leader.Handle(new ClientTransfer(_follower.Id), _cluster.Now);
+        _cluster.RunUntil(() => _follower.Role == Role.Leader, "the new leader");
+        _cluster.Run(TimeSpan.FromMilliseconds(100));
     }
 
     private LeaseQueryResult Promptly(LeaseQuery query)

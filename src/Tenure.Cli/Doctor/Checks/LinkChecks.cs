@@ -21,7 +21,7 @@ internal static class LinkChecks
                 Reference = Reference,
             })];
         bool isReported = seen.Responding.Any(member => member.Metrics.Value?[Drops] is not null);
-        return findings.Length == 0 && isReported ? [Finding.Ok("no member has lost large packets")] : findings;
+        return findings.Length == 0 && isReported ? [Finding.Ok("no member reports a link that drops large packets")] : findings;
     }
 
     /// <summary>The links that drop large packets, each from the member that reports it.</summary>
