@@ -279,7 +279,7 @@ async def remove_keys(cluster, server, by_lease=False, is_watched=False):
 
     async def load():
         await asyncio.sleep(1)
-        removal = (f"{grpc.LEASE}Revoke", field(1, lease)) if by_lease else (f"{KV}DeleteRange", field(1, b"events/") + field(2, b"events0"))
+        removal = (f"{grpc.LEASE}Revoke", field(1, lease)) if by_lease else (f"{KV}DeleteRange", events)
         began, revision = time.monotonic(), (await cluster.status(cluster.leader)).revision + 1
         # A request that takes longer than its timeout is still applied.
         with contextlib.suppress(*FAILURES):
@@ -295,6 +295,7 @@ async def remove_keys(cluster, server, by_lease=False, is_watched=False):
     async def has_applied(host, revision):
         return (await cluster.status(host)).revision >= revision
 
+    events = field(1, b"events/") + field(2, b"events0")
     renewers, (client,) = await prepare(cluster, f"{server} --max-txn-ops 1000", 1)
     lease, = await grpc.grant(client, 1, 3600) if by_lease else [0]
     for first in range(0, options.keys, 1000):
@@ -305,7 +306,7 @@ async def remove_keys(cluster, server, by_lease=False, is_watched=False):
         await asyncio.gather(*map(watch, cluster.hosts))
         # This watcher never reads its events, because this script would be too busy with them to time the renewals.
         watcher = await cluster.connect(cluster.leader)
-        await watcher.open(grpc.WATCH).exchange([field(1, field(1, b"events/") + field(2, b"events0"))])
+        await watcher.open(grpc.WATCH).exchange([field(1, events)])
         watcher.reading.cancel()
     await asyncio.sleep(5)
     return await beside_renewals(cluster, renewers, 0.2, load)
@@ -341,7 +342,7 @@ async def count_bytes_written(cluster, server, puts=25_000):
         await client.burst(f"{KV}Put", [field(1, b"object/%d" % number) + field(2, bytes(60_000)) for number in range(first, first + 10)])
     before = await settled()
     for first in range(0, puts, 50):
-        await client.burst(f"{KV}Put", [field(1, b"node/%d" % (number % 500)) + field(2, bytes(500)) for number in range(first, first + 50)])
+        await client.burst(f"{KV}Put", [field(1, b"node/%d" % (n % 500)) + field(2, bytes(500)) for n in range(first, first + 50)])
     return {"written by each member, MB": (await settled() - before) / 3e6}
 
 
@@ -389,7 +390,7 @@ if __name__ == "__main__":
     parser.add_argument("--value-kib", type=int, default=64, metavar="KIB", help="the size of an imported value (64)")
     parser.add_argument("--writers", type=int, help="concurrent puts of an import (enough for two seconds of the link)")
     parser.add_argument("--streams", type=int, default=200, help="the streams that share the watches (200)")
-    parser.add_argument("--keys", type=int, default=1_000_000, help="the keys or leases of a large request, a multiple of 1,000 (1,000,000)")
+    parser.add_argument("--keys", type=int, default=1_000_000, help="the keys to delete, or leases to inherit (1,000,000)")
     parser.add_argument("--stored-mb", type=int, default=300, metavar="MB", help="the size of the store for bytes-written (300)")
     parser.add_argument("--follower", action="store_true", help="import or watch through a follower, the slow one if there is one")
     parser.add_argument("--users", action="store_true", help="import or watch with users enabled, as root")
