@@ -3,6 +3,7 @@ using Tenure.Server.Grpc;
 using Tenure.Server.Services;
 using Tenure.Server.Tests.Client;
 using Tenure.Server.Tests.Recipes;
+using Tenure.Server.Watches;
 using Tenure.Wire.Protos;
 
 namespace Tenure.Server.Tests.Services;
@@ -15,7 +16,7 @@ public sealed class WatchSessionTests
     public async Task The_responses_to_a_burst_of_requests_share_their_flushes_and_the_last_one_is_flushed()
     {
         StandInMember member = new(new SharedStore());
-        WatchService service = new(member, new ResponseHeaders(member), TimeSpan.FromHours(1), TimeProvider.System);
+        WatchService service = new(member, new ResponseHeaders(member), TimeSpan.FromHours(1), TimeProvider.System, new WatchCounts());
         Responses responses = new();
         using CancellationTokenSource end = new();
 
