@@ -14,8 +14,10 @@ internal readonly record struct Envelope(EnvelopeKind Kind, NodeId Origin, ulong
 {
     private const int HeaderSize = 1 + 8 + 8;
 
+    private const int MaxScratchBytes = 16 << 10;
+
     [ThreadStatic]
-    private static Scratch? _scratch;
+    private static ArrayBufferWriter<byte>? _scratch;
 
     /// <summary>The number of a proposal without a waiting client.</summary>
     public const ulong NoResponse = 0;
@@ -23,29 +25,19 @@ internal readonly record struct Envelope(EnvelopeKind Kind, NodeId Origin, ulong
     /// <summary>Whether a leader has proposed it for itself.</summary>
     public bool IsFromLeader => Number == NoResponse;
 
-    /// <summary>Returns the envelope in an array of about its length, because the log counts that length and keeps the array.</summary>
-    /// <param name="content">If it writes more than the scratch buffer holds, it is called again, and must write the same.</param>
+    /// <summary>Returns the envelope in an array of its exact length, because the log counts that length and keeps the array.</summary>
     public static ReadOnlyMemory<byte> Seal(EnvelopeKind kind, NodeId origin, ulong number, Action<IBufferWriter<byte>> content)
     {
-        Scratch scratch = _scratch ??= new();
-        scratch.Length = 0;
-        Write(scratch);
-        if (scratch.IsComplete) return scratch.ToArray();
-
-        // A buffer that grows would allocate several times the length of a large value.
-        ArrayBufferWriter<byte> bytes = new(scratch.Length + Scratch.MaxFieldBytes);
-        Write(bytes);
-        return bytes.WrittenMemory;
-
-        void Write(IBufferWriter<byte> into)
-        {
-            Span<byte> header = into.GetSpan(HeaderSize);
-            header[0] = (byte)kind;
-            BinaryPrimitives.WriteUInt64LittleEndian(header[1..], origin.Value);
-            BinaryPrimitives.WriteUInt64LittleEndian(header[9..], number);
-            into.Advance(HeaderSize);
-            content(into);
-        }
+        ArrayBufferWriter<byte> bytes = _scratch ?? new ArrayBufferWriter<byte>(MaxScratchBytes);
+        bytes.ResetWrittenCount();
+        Span<byte> header = bytes.GetSpan(HeaderSize);
+        header[0] = (byte)kind;
+        BinaryPrimitives.WriteUInt64LittleEndian(header[1..], origin.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(header[9..], number);
+        bytes.Advance(HeaderSize);
+        content(bytes);
+        _scratch = bytes.Capacity <= MaxScratchBytes ? bytes : null;
+        return bytes.WrittenSpan.ToArray();
     }
 
     /// <summary>Returns the envelope of a command that the leader proposes for itself.</summary>
@@ -62,27 +54,6 @@ internal readonly record struct Envelope(EnvelopeKind Kind, NodeId Origin, ulong
             BinaryPrimitives.ReadUInt64LittleEndian(bytes.Span[9..]),
             bytes[HeaderSize..]);
         return true;
-    }
-
-    /// <summary>Keeps a short envelope, and only measures a long one.</summary>
-    private sealed class Scratch : IBufferWriter<byte>
-    {
-        /// <summary>The most room that a writer asks for in one piece.</summary>
-        public const int MaxFieldBytes = 32;
-
-        private readonly byte[] _bytes = new byte[16 << 10];
-
-        public int Length { get; set; }
-
-        public bool IsComplete => Length <= _bytes.Length - MaxFieldBytes;
-
-        public byte[] ToArray() => _bytes[..Length];
-
-        public void Advance(int count) => Length += count;
-
-        public Memory<byte> GetMemory(int sizeHint = 0) => _bytes.AsMemory(IsComplete ? Length : 0);
-
-        public Span<byte> GetSpan(int sizeHint = 0) => _bytes.AsSpan(IsComplete ? Length : 0);
     }
 }
 
