@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Tenure.Node.Loop;
 using Tenure.Store;
 
@@ -10,15 +9,22 @@ internal sealed class OpenWatchers(NodeLoop loop)
     /// <summary>A watcher that is more revisions behind is slow. etcd buffers so many responses before it says the same.</summary>
     private const int MaxLag = 128;
 
-    private readonly ConcurrentDictionary<Registration, IWatcher> _open = [];
+    private readonly Lock _gate = new();
+    private readonly HashSet<Registration> _open = [];
 
-    public int Count => _open.Count;
+    public int Count
+    {
+        get
+        {
+            lock (_gate) return _open.Count;
+        }
+    }
 
     /// <inheritdoc cref="IClusterNode.Watch"/>
     public IDisposable Add(KeyRange range, IWatcher watcher, bool seesPast)
     {
-        Registration registration = new(this, range);
-        _open[registration] = watcher;
+        Registration registration = new(this, range, watcher);
+        lock (_gate) _open.Add(registration);
         loop.Post(new WatchAdded(range, watcher, seesPast));
         return registration;
     }
@@ -27,16 +33,22 @@ internal sealed class OpenWatchers(NodeLoop loop)
     public int CountSlow()
     {
         Revision recent = new(loop.Core.Root.Revision.Value - MaxLag);
-        return _open.Count(each => each.Value.IsBehind(recent));
+        Registration[] open;
+        lock (_gate) open = [.. _open];
+        return open.Count(each => each.Watcher.IsBehind(recent));
     }
 
     private void Remove(Registration registration, KeyRange range)
     {
-        if (_open.TryRemove(registration, out IWatcher? watcher)) loop.Post(new WatchRemoved(range, watcher));
+        bool wasOpen;
+        lock (_gate) wasOpen = _open.Remove(registration);
+        if (wasOpen) loop.Post(new WatchRemoved(range, registration.Watcher));
     }
 
-    private sealed class Registration(OpenWatchers watchers, KeyRange range) : IDisposable
+    private sealed class Registration(OpenWatchers watchers, KeyRange range, IWatcher watcher) : IDisposable
     {
+        public IWatcher Watcher => watcher;
+
         public void Dispose() => watchers.Remove(this, range);
     }
 }

@@ -39,6 +39,9 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     /// </summary>
     private readonly ConcurrentQueue<KeyWatch> _woken = new();
 
+    /// <summary>All watches share one delegate.</summary>
+    private Action<KeyWatch>? _queue;
+
     private long _nextId;
 
     /// <summary>Whether the client requested progress and still waits for the response, because a watch was not ready.</summary>
@@ -73,7 +76,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
 
         long id = ChooseId(request.Id);
         yield return new WatchCreated(id, now);
-        KeyWatch watch = new(id, request, request.From == Revision.None ? now.Next : request.From, Queue);
+        KeyWatch watch = new(id, request, request.From == Revision.None ? now.Next : request.From, _queue ??= Queue);
         _watches.Add(id, watch);
         Size += SizeOf(request);
         // The node wakes the watch once at the start, so changes since `now` are not missed.

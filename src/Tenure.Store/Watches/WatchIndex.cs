@@ -34,22 +34,25 @@ internal sealed class WatchIndex<TWatcher>
         if (!_entries.TryGetValue(range, out Entry? entry))
         {
             range = new(range.Start.Detached(), range.End.Detached());
-            entry = new();
+            entry = new(watcher);
             _entries.Add(range, entry);
             if (!range.IsSingleKey) _ranges.Add(range, entry);
         }
+        else if (!entry.Add(watcher))
+        {
+            return false;
+        }
 
-        bool added = entry.Watchers.Add(watcher);
-        if (added) Count++;
-        return added;
+        Count++;
+        return true;
     }
 
     /// <summary>Returns false if the watcher does not watch this range.</summary>
     public bool Remove(KeyRange range, TWatcher watcher)
     {
-        if (!_entries.TryGetValue(range, out Entry? entry) || !entry.Watchers.Remove(watcher)) return false;
+        if (!_entries.TryGetValue(range, out Entry? entry) || !entry.Contains(watcher)) return false;
         Count--;
-        if (entry.Watchers.Count > 0) return true;
+        if (entry.RemoveUnlessLast(watcher)) return true;
         _entries.Remove(range);
         if (!range.IsSingleKey) _ranges.Remove(range);
         return true;
@@ -93,13 +96,31 @@ internal sealed class WatchIndex<TWatcher>
     {
         if (entry.CollectedIn == _round) return;
         entry.CollectedIn = _round;
-        foreach (TWatcher watcher in entry.Watchers) concerned.Add(watcher);
+        entry.CopyTo(concerned);
     }
 
-    private sealed class Entry
+    /// <summary>The watchers of one range. Most have only one, and a set for it would be three more objects for the collector.</summary>
+    private sealed class Entry(TWatcher first)
     {
-        public HashSet<TWatcher> Watchers { get; } = [];
+        private TWatcher? _only = first;
+        private HashSet<TWatcher>? _several;
 
         public long CollectedIn { get; set; }
+
+        public bool Contains(TWatcher watcher) => _several?.Contains(watcher) ?? watcher.Equals(_only);
+
+        public bool Add(TWatcher watcher)
+        {
+            if (_several is null) (_several, _only) = ([_only!], default);
+            return _several.Add(watcher);
+        }
+
+        public bool RemoveUnlessLast(TWatcher watcher) => _several is { Count: > 1 } && _several.Remove(watcher);
+
+        public void CopyTo(ICollection<TWatcher> watchers)
+        {
+            if (_several is null) watchers.Add(_only!);
+            else foreach (TWatcher watcher in _several) watchers.Add(watcher);
+        }
     }
 }
