@@ -28,6 +28,18 @@ public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared)
     }
 
     [SkippableFact]
+    public async Task The_deployment_of_the_production_checklist_is_what_an_api_server_accepts()
+    {
+        ApiServer server = await shared.Server;
+        string manifest = server.Folder["shop.yaml"];
+        await File.WriteAllTextAsync(manifest, new ManualPage("docs/start/production.md").Blocks("yaml").Single());
+
+        CommandOutput applied = await Kubectl.RunAsync(server, "apply", "-f", manifest);
+
+        applied.Lines.ShouldBe(["deployment.apps/shop created"], applied.ErrorText);
+    }
+
+    [SkippableFact]
     public async Task The_worker_may_do_what_its_election_needs_and_nothing_else()
     {
         ApiServer server = await shared.Server;

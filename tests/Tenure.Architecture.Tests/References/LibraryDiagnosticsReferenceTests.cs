@@ -30,7 +30,7 @@ public sealed partial class LibraryDiagnosticsReferenceTests
     [Fact]
     public void The_alerts_select_only_metrics_that_exist()
     {
-        string[] selected = [.. SelectedMetric().Matches(Repository.Read(Page)).Select(match => match.Value)];
+        string[] selected = [.. SelectedMetric().Matches(Repository.Read("deploy/prometheus/alerts.yaml")).Select(match => match.Value)];
         IEnumerable<string> exported = CreateInstruments()
             .Select(each => each.Name.Replace('.', '_') + (each.Unit == "s" ? "_seconds" : ""));
 
@@ -116,6 +116,6 @@ public sealed partial class LibraryDiagnosticsReferenceTests
     [GeneratedRegex(@"(?:new EndCause|\.Cause = new)\(([^)]+)\)(?!\s*\{\s*LogEnd)")]
     private static partial Regex EndCause();
 
-    [GeneratedRegex(@"tenure_\w+(?=\{)")]
+    [GeneratedRegex(@"tenure_(election|job|group)_\w+")]
     private static partial Regex SelectedMetric();
 }
