@@ -26,7 +26,7 @@ public sealed class PromiseTests
     [Fact]
     public void Every_metric_of_a_release_still_has_its_name()
     {
-        string[] pages = ["docs/reference/health-and-metrics.md", "docs/server/monitoring.md"];
+        string[] pages = ["docs/reference/health-and-metrics.md", "docs/reference/server.md"];
 
         KeptFiles("metrics.txt").SelectMany(Lines)
             .Except(pages.SelectMany(Lines).SelectMany(ManualTable.CodeIn))

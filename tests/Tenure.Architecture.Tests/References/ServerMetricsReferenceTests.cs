@@ -9,7 +9,7 @@ namespace Tenure.Architecture.Tests;
 /// </summary>
 public sealed partial class ServerMetricsReferenceTests
 {
-    private const string Page = "docs/server/monitoring.md";
+    private const string Page = "docs/reference/server.md";
 
     [Fact]
     public void The_page_lists_every_metric()
@@ -30,7 +30,7 @@ public sealed partial class ServerMetricsReferenceTests
     }
 
     [Fact]
-    public void The_page_lists_every_condition_with_its_reason() => ManualTable.RowsOf(Page, "condition")
+    public void The_page_lists_every_condition_with_its_reason() => ManualTable.RowsOf("docs/server/monitoring.md", "condition")
         .Select(row => $"{row["condition"]}, {row["reason in `/health`"]}".Replace('`', '"'))
         .ShouldList(Repository.Captures("src/Tenure.Node/", ConditionText()));
 

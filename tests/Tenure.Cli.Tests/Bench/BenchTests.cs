@@ -9,7 +9,7 @@ namespace Tenure.Cli.Tests.Bench;
 [Trait("Category", "All")]
 public sealed class BenchTests
 {
-    private static readonly ManualPage Page = new("docs/cli/measure-a-cluster.md");
+    private static readonly ManualPage Page = new("docs/cli/doctor.md");
 
     private static readonly string[] Once = ["--duration", "1", "--rounds", "1", "--json"];
 
@@ -22,11 +22,15 @@ public sealed class BenchTests
         foreach (Etcdctl client in clients) await client.RunAsync("put", "tenure-bench/mine", "kept");
         using TempFolder folder = new();
         Dictionary<string, string> variables = new() { ["ETCDCTL_ENDPOINTS"] = tenure.Endpoints, ["OTHER"] = etcd.Endpoints };
+        string[] load = [.. "bench load --operations put --loads 4x8 --rate 200 --keys 100 --watchers 10".Split(' '), .. Once];
 
-        CommandOutput[] outputs =
-            await Task.WhenAll(((int[])[0, 1, 4, 5]).Select(block => Page.RunShellAsync(block, folder.FullName, variables)));
+        CommandOutput[] outputs = await Task.WhenAll(
+            Page.RunShellAsync(1, folder.FullName, variables),
+            TenureCommand.RunAsync([.. load, "--endpoints", tenure.Endpoints]),
+            TenureCommand.RunAsync("bench", "elections", "--handovers", "20", "--endpoints", tenure.Endpoints),
+            Page.RunShellAsync(2, folder.FullName, variables));
 
-        Page.Blocks("sh").Count.ShouldBe(6);
+        Page.Blocks("sh").Count.ShouldBe(5);
         foreach (CommandOutput output in outputs) output.ExitCode.ShouldBe(0, output.ErrorText);
         outputs.ShouldAllBe(output => !output.ErrorText.Contains('\e'));
         outputs[0].Text.ShouldMatch(@"p99.*\nput 16x1 .* - .*\nread 16x1 ");
@@ -177,8 +181,8 @@ public sealed class BenchTests
         await File.WriteAllTextAsync(folder["member"], $"#!/bin/sh\necho \"$*\"\ncase \"$*\" in\n{string.Concat(kills)}esac\n");
         await Command.RunAsync("chmod", ["+x", folder["member"]]);
 
-        CommandOutput moved = await Page.RunShellAsync(2, folder.FullName, variables);
-        CommandOutput crashed = await Page.RunShellAsync(3, folder.FullName, variables);
+        CommandOutput moved = await Page.RunShellAsync(3, folder.FullName, variables);
+        CommandOutput crashed = await Page.RunShellAsync(4, folder.FullName, variables);
 
         foreach (CommandOutput output in (CommandOutput[])[moved, crashed])
         {

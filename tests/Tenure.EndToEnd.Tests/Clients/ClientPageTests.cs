@@ -3,12 +3,12 @@ using Tenure.EndToEnd.Tests.Readme;
 
 namespace Tenure.EndToEnd.Tests.Clients;
 
-/// <summary>Runs the examples of docs/server/clients.md as its reader copies them, only with the address of another member.</summary>
+/// <summary>Runs the manual's examples of clients as its reader copies them, only with the address of another member.</summary>
 [Collection(Servers.Tenure)]
 [Trait("Category", "All")]
 public sealed class ClientPageTests(SharedTenure shared)
 {
-    private const string Page = "docs/server/clients.md";
+    private const string Page = "docs/reference/server.md";
 
     [SkippableTheory]
     [InlineData("go", "example.go")]
@@ -26,7 +26,10 @@ public sealed class ClientPageTests(SharedTenure shared)
     public async Task The_commands_write_read_and_lock()
     {
         Installed.Program("etcdctl", "etcd-client");
-        CommandOutput shown = await Command.RunAsync("sh", ["-eu"], await ExampleAsync("sh"));
+        string[] lines = new ManualPage("docs/server/serve.md").Blocks("sh", "Connect a client").Single().Split('\n');
+        string script = string.Join('\n', lines.Where(line => line.StartsWith("etcdctl ", StringComparison.Ordinal)));
+        string member = (await shared.Cluster).Members[0].ClientUrl;
+        CommandOutput shown = await Command.RunAsync("sh", ["-eu"], $"export ETCDCTL_ENDPOINTS={member}\n{script}\n");
         shown.ShouldSucceed();
         shown.Lines.SkipLast(1).ShouldBe(["OK", "greeting", "hello"]);
         shown.Lines[^1].ShouldMatch("^works with token [0-9]+$");

@@ -7,7 +7,7 @@ namespace Tenure.EndToEnd.Tests.Differential;
 /// <summary>
 /// What may differ between the responses of two servers, and why. All else must be the same, field by field. This is the
 /// only place where a comparison leaves something out. What the random programs do not even ask is in the summary of
-/// <see cref="RandomRequests"/>, and docs/server/etcd-differences.md says it to users. <see cref="ContestRequests"/> makes up for the one
+/// <see cref="RandomRequests"/>, and the manual says it to users. <see cref="ContestRequests"/> makes up for the one
 /// write that only Tenure makes.
 /// </summary>
 internal static class AllowedDifferences

@@ -6,7 +6,7 @@ using Tenure.Wire.Protos;
 
 namespace Tenure.EndToEnd.Tests.Differential;
 
-/// <summary>Each metric of etcd 3.5 exists here with the same type and labels, or docs/server/monitoring.md lists it as missing.</summary>
+/// <summary>Each metric of etcd 3.5 exists here with the same type and labels, or docs/reference/server.md lists it as missing.</summary>
 [Trait("Category", "All")]
 public sealed partial class MetricNameTests
 {
@@ -42,7 +42,7 @@ public sealed partial class MetricNameTests
 
     private static string[] ListedAsMissing() =>
     [
-        .. File.ReadLines(Path.Combine(SourceTree.Root, "docs/server/monitoring.md"))
+        .. File.ReadLines(Path.Combine(SourceTree.Root, "docs/reference/server.md"))
             .SkipWhile(line => !line.StartsWith("| missing |")).TakeWhile(line => line.StartsWith('|'))
             .SelectMany(row => Code().Matches(row.Split('|')[1])).Select(code => code.Groups[1].Value),
     ];

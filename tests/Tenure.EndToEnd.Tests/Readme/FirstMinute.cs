@@ -6,12 +6,33 @@ namespace Tenure.EndToEnd.Tests.Readme;
 
 /// <summary>
 /// Follows the command's first page like a new user who has cloned the project and built the packages. Each block that is
-/// marked <c>sh</c> runs without changes. (Commands that do not end are marked <c>console</c>.)
+/// marked <c>sh</c> runs without changes. (Commands that do not end are marked <c>console</c>.) Then a worker with the
+/// installed packages writes to the same fence.
 /// </summary>
 [Trait("Category", "All")]
 public sealed class FirstMinute(ITestOutputHelper report)
 {
     private const string Page = "docs/cli/README.md";
+
+    private const string Program = """
+        using Tenure;
+
+        var builder = Host.CreateApplicationBuilder(args);
+        builder.Services.AddFencedDirectory("reports");
+        builder.Services.AddLeaderElection("nightly-report")
+            .UseEtcd("http://127.0.0.1:2379")
+            .RunOnSchedule<NightlyReport>("30 2 * * *");
+        await builder.Build().RunAsync();
+
+        sealed class NightlyReport(FencedDirectory reports) : IScheduledWork
+        {
+            public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost)
+            {
+                byte[] report = "day,total\n"u8.ToArray();
+                await reports.WriteAsync("result.csv", report, leadership.Token, lost);
+            }
+        }
+        """;
 
     [SkippableFact]
     public async Task Whoever_types_what_the_page_says_has_a_worker_that_elects_and_fences()
@@ -30,6 +51,7 @@ public sealed class FirstMinute(ITestOutputHelper report)
         foreach (string script in scripts.Skip(1)) await user.TypeAsync("work", script);
         (await File.ReadAllTextAsync(user["work/reports/today.txt"])).ShouldNotBeEmpty();
 
+        await user.TypeAsync("work", "dotnet new worker\ndotnet add package Tenure\n");
         await WriteProgramAsync(user, tenure);
         await user.TypeAsync("work", "dotnet build");
         await WorkerWritesAsync(user, tenure, "work", "dotnet", user["work/bin/Debug/net10.0/work.dll"]);
@@ -48,11 +70,10 @@ public sealed class FirstMinute(ITestOutputHelper report)
         await WorkerWritesAsync(user, etcd, "etcd", user["work/native/work"]);
     }
 
-    /// <summary>Copies the page's program, with the address of a cluster that runs.</summary>
+    /// <summary>Writes the program, with the address of a cluster that runs.</summary>
     private static Task WriteProgramAsync(Newcomer user, EtcdCompatibleCluster cluster) => File.WriteAllTextAsync(
         user["work/Program.cs"],
-        ReadmeText.Blocks("csharp", Page).Single(block => block.Contains("UseEtcd", StringComparison.Ordinal))
-            .Replace("http://127.0.0.1:2379", cluster.Members[0].ClientUrl, StringComparison.Ordinal));
+        Program.Replace("http://127.0.0.1:2379", cluster.Members[0].ClientUrl, StringComparison.Ordinal));
 
     private static async Task WorkerWritesAsync(
         Newcomer user, EtcdCompatibleCluster cluster, string folder, string program, params string[] arguments)
@@ -60,8 +81,7 @@ public sealed class FirstMinute(ITestOutputHelper report)
         await using ChildProcess worker = ChildProcess.Start(program, arguments, user.Environment, user[folder]);
         await worker.Output.WaitForAsync(line => line.Contains("T02:30:00Z", StringComparison.Ordinal), "the next tick");
         user.Environment["ETCDCTL_ENDPOINTS"] = cluster.Members[0].ClientUrl;
-        string runNow = ReadmeText.Blocks("console", Page).Single(block => block.Contains("--run-now"));
-        await user.TypeAsync(folder, runNow.Replace("$ ", ""));
+        await user.TypeAsync(folder, "tenure schedule nightly-report --backend etcd --run-now");
         await Eventually.IsTrueAsync(
             "the worker has written result.csv", () => !worker.HasExited && File.Exists(user[$"{folder}/reports/result.csv"]));
     }

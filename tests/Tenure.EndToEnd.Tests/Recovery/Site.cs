@@ -6,12 +6,12 @@ namespace Tenure.EndToEnd.Tests.Recovery;
 /// <summary>
 /// The machines of docs/server/recovery.md, so that its commands run unchanged: n0, n1 and n2 at 10.0.0.1 to 10.0.0.3, in a
 /// network namespace. Each has its own /var/lib and /srv, and its member's settings in variables. They share the
-/// working directory.
+/// working directory. The machine n3 at 10.0.0.4 is a spare.
 /// </summary>
 internal sealed partial class Site : IAsyncDisposable
 {
     private const string Network =
-        "ip link set lo up; for i in 1 2 3 9; do ip address add 10.0.0.$i/32 dev lo; done; echo up; exec sleep infinity";
+        "ip link set lo up; for i in 1 2 3 4 9; do ip address add 10.0.0.$i/32 dev lo; done; echo up; exec sleep infinity";
 
     /// <summary>Most commands of etcdctl start their timeout before they read the variable for it.</summary>
     private const string EtcdctlWithLongTimeouts = "etcdctl() { command etcdctl --command-timeout 60s \"$@\"; }";
@@ -26,7 +26,7 @@ internal sealed partial class Site : IAsyncDisposable
     private Site(int members)
     {
         _names = [.. Enumerable.Range(0, members).Select(i => $"n{i}")];
-        foreach (string folder in (string[])["home", "bin", "n0/lib", "n1/lib", "n2/lib", "n0/srv", "n1/srv", "n2/srv"])
+        foreach (string folder in "home bin n0/lib n1/lib n2/lib n3/lib n0/srv n1/srv n2/srv n3/srv".Split(' '))
             Directory.CreateDirectory(_folder[folder]);
         Variables["PATH"] = $"{TenureCommand.PathWithScriptIn(_folder["bin"])}:/usr/sbin";
         _namespaces = ChildProcess.Start("unshare", ["-rnm", "sh", "-ec", Network], Variables);
@@ -136,6 +136,10 @@ internal sealed partial class Site : IAsyncDisposable
     /// <summary>Runs a script, whatever comes of it. Clients speak to the member of this machine.</summary>
     public Task<CommandOutput> TryAsync(string machine, string script) =>
         Command.RunAsync("nsenter", Arguments(machine, script), environment: VariablesOf(machine), within: 2 * Eventually.Deadline);
+
+    /// <summary>Starts a command that runs until it is stopped. It takes the place of the shell, so that signals reach it.</summary>
+    public ChildProcess Start(string machine, string command) =>
+        ChildProcess.Start("nsenter", Arguments(machine, $"exec {command}"), VariablesOf(machine));
 
     /// <summary>Repeats a script until it succeeds.</summary>
     public Task UntilAsync(string machine, string script) =>

@@ -17,7 +17,7 @@ public sealed class LimitTests : IAsyncLifetime
     private const int Files = 1500;
     private const int LittleMemory = 200 * Megabyte;
 
-    /// <summary>What docs/server/security.md asks for, if the member is to survive any number of calls.</summary>
+    /// <summary>What docs/reference/server.md asks for, if the member is to survive any number of calls.</summary>
     private const int EnoughMemory = 384 * Megabyte;
 
     private static readonly ByteString Key = ByteString.CopyFromUtf8("a");
