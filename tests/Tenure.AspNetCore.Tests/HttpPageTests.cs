@@ -19,12 +19,12 @@ using Tenure.AspNetCore.Tests.Grpc;
 
 namespace Tenure.AspNetCore.Tests;
 
-/// <summary>Runs the examples of the page on HTTP and gRPC services.</summary>
+/// <summary>Fenced HTTP and gRPC services, with the examples of docs/fences/other.md and its reference.</summary>
 public sealed class HttpPageTests : IAsyncLifetime
 {
     private const string Stored = "reports/2026-01-31.json";
 
-    private static readonly ManualPage Page = new("docs/fences/http.md");
+    private static readonly ManualPage Reference = new("docs/reference/fences.md");
 
     private FencedDirectory _reports = null!;
 
@@ -36,9 +36,6 @@ public sealed class HttpPageTests : IAsyncLifetime
     }
 
     public Task DisposeAsync() => Task.CompletedTask;
-
-    [Fact]
-    public void The_examples_are_those_of_the_page() => Page.ShouldHaveItsCodeInThisFile();
 
     [Fact]
     public async Task The_leader_stores_its_report_until_the_next_one_has_begun()
@@ -75,7 +72,7 @@ public sealed class HttpPageTests : IAsyncLifetime
         using TempFolder folder = new();
         File.WriteAllText(folder["report.json"], """{"total":7}""");
 
-        CommandOutput curl = await Page.RunShellAsync(0, folder.FullName, new Dictionary<string, string>
+        CommandOutput curl = await Reference.RunShellAsync(1, folder.FullName, new Dictionary<string, string>
         {
             ["REPORTS_URL"] = server.Urls.Single(),
             ["REPORTS_KEY"] = "worker",

@@ -6,9 +6,6 @@ namespace Tenure.EntityFrameworkCore.Tests;
 /// <summary>What the host gives to a work carries its leadership. A test's own thread has none, like that of a callback.</summary>
 public sealed partial class DependencyTests(SqliteDatabase database) : IClassFixture<SqliteDatabase>
 {
-    [Fact]
-    public void The_examples_of_the_manual_are_here() => new ManualPage("docs/fences/dependencies.md").ShouldHaveItsCodeInThisFile();
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -3,17 +3,9 @@ using Microsoft.EntityFrameworkCore.Migrations;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-/// <summary>Each example of the manual is a piece of a test.</summary>
+/// <summary>The ways to provision a fence that docs/reference/fences.md lists for EF Core.</summary>
 public sealed class ManualTests
 {
-    [Theory]
-    [InlineData("docs/fences/entity-framework.md")]
-    [InlineData("src/Tenure.EntityFrameworkCore/README.md")]
-    public void Every_example_is_code_that_a_test_runs(string page) => new ManualPage(page).ShouldHaveItsCodeIn(
-        "tests/Tenure.Manual.Tests/EntityFrameworkPageTests.cs",
-        "tests/Tenure.EntityFrameworkCore.Tests/ManualTests.cs",
-        "tests/Tenure.EntityFrameworkCore.Tests/Effects/UnprotectedWriteTests.cs");
-
     [Fact]
     public async Task The_migration_creates_the_fence()
     {

@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-/// <summary>Jobs that the scheduler runs, among them the example of docs/fences/once.md.</summary>
+/// <summary>Jobs that the scheduler runs, among them the example of docs/reference/fences.md.</summary>
 public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase sqlite)
     : IClassFixture<PostgresDatabase>, IClassFixture<SqliteDatabase>
 {

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the first examples of docs/fences/entity-framework.md and docs/fences/guards.md.</summary>
+/// <summary>Runs the example of <c>FenceDbContext</c> in docs/reference/fences.md, on guarded tables.</summary>
 public sealed class EntityFrameworkPageTests
 {
     [SkippableFact]

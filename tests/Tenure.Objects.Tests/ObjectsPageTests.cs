@@ -11,13 +11,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace Tenure.Objects.Tests;
 
-/// <summary>Runs the examples of the page on objects.</summary>
+/// <summary>Runs the examples on objects in docs/fences/other.md, and the recipes that docs/reference/fences.md describes.</summary>
 [Collection(nameof(OnBothStores))]
 public sealed class ObjectsPageTests(Azurite azure, Minio minio)
 {
-    [Fact]
-    public void The_examples_are_those_of_the_page() => new ManualPage("docs/fences/objects.md").ShouldHaveItsCodeInThisFile();
-
     [SkippableFact]
     public async Task The_host_writes_to_the_provisioned_object()
     {

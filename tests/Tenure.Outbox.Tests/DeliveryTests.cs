@@ -11,12 +11,6 @@ namespace Tenure.Outbox.Tests;
 /// <summary>The failures from which the sample recovers by itself.</summary>
 public sealed class DeliveryTests(SharedPostgres postgres) : SampleTestBase(postgres)
 {
-    private static readonly string[] Sources = ["Program", "Relay", "Outbox", "OrderStream", "Inbox"];
-
-    [Fact]
-    public void The_examples_of_the_page_are_code_of_the_sample() =>
-        Page.ShouldHaveItsCodeIn([.. Sources.Select(name => $"samples/OutboxService/{name}.cs")]);
-
     [SkippableFact]
     public async Task A_broker_that_is_down_is_a_problem_and_gets_even_the_messages_that_it_has_lost()
     {

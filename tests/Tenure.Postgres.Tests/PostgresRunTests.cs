@@ -79,9 +79,8 @@ public sealed class PostgresRunTests(SharedPostgres shared) : MixedVersionSuite,
         };
         Task<CommandOutput> TypeAsync(string script) =>
             Command.RunAsync("sh", ["-ec", $"cd {folder.FullName}; chmod +x tenure; PATH=$PWD:$PATH; {script}"], environment: psql);
-        string[] scripts = [.. File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "fences", "guards.md"))
-            .Split("```sh\n").Skip(1).Select(rest => rest.Split("```")[0])];
-        string run = scripts.Single(script => script.Contains("tenure run"));
+        IReadOnlyList<string> scripts = new ManualPage("docs/fences/guards.md").Blocks("sh");
+        string run = new ManualPage("docs/reference/fences.md").Blocks("sh").Single(script => script.Contains("tenure run"));
 
         (await TypeAsync(scripts.Single(script => script.Contains("--guard report")))).ErrorText.ShouldNotContain("ERROR");
         CommandOutput unraised = await TypeAsync(run.Replace("--fence-table tenure_fence", ""));

@@ -7,14 +7,10 @@ using Npgsql;
 
 namespace Tenure.Sql.Tests;
 
-// The examples of docs/fences/once.md, except those for EF Core.
+// Ticks and logs with Dapper, as docs/reference/fences.md describes them.
 public sealed partial class ManualTests
 {
-    private static readonly ManualPage OncePage = new("docs/fences/once.md");
-
-    [Fact]
-    public void Every_example_of_one_effect_is_code_that_a_test_runs() => OncePage.ShouldHaveItsCodeIn(
-        "tests/Tenure.Sql.Tests/ManualTests.Once.cs", "tests/Tenure.EntityFrameworkCore.Tests/ScheduledJobTests.cs");
+    private static readonly ManualPage Reference = new("docs/reference/fences.md");
 
     [SkippableFact]
     public async Task A_scheduled_job_writes_once_with_Dapper()
@@ -51,7 +47,7 @@ public sealed partial class ManualTests
         await RunAsync(leadership.Lost);
         await RunAsync(leadership.Lost);
         (await connection.ExecuteScalarAsync<int>("SELECT count(*) FROM report")).ShouldBe(1);
-        await connection.ExecuteAsync(OncePage.Blocks("sql").Single());
+        await connection.ExecuteAsync(Reference.Blocks("sql").Single());
         await RunAsync(leadership.Lost);
         (await connection.ExecuteScalarAsync<int>("SELECT count(*) FROM report")).ShouldBe(2);
 

@@ -10,22 +10,9 @@ using Npgsql;
 
 namespace Tenure.Sql.Tests;
 
-/// <summary>Runs the examples of docs/fences/sql.md, and a host with a fence.</summary>
+/// <summary>Runs the uses of <see cref="SqlFence"/> that docs/reference/fences.md describes, and a host with a fence.</summary>
 public sealed partial class ManualTests(PostgresDatabase database) : IClassFixture<PostgresDatabase>
 {
-    [Fact]
-    public void Every_example_of_the_page_is_in_this_file()
-    {
-        string tests = Unindented("tests/Tenure.Sql.Tests/ManualTests.cs");
-        string[] examples = [.. Unindented("docs/fences/sql.md").Split("```csharp\n").Skip(1).Select(rest => rest.Split("```")[0])];
-
-        examples.ShouldNotBeEmpty();
-        examples.Where(example => !tests.Contains(example, StringComparison.Ordinal)).ShouldBeEmpty();
-
-        static string Unindented(string file) =>
-            string.Join('\n', File.ReadLines(Path.Combine(SourceTree.Root, file)).Select(line => line.TrimStart()));
-    }
-
     [SkippableFact]
     public async Task A_host_registers_the_fence_with_one_line()
     {

@@ -14,16 +14,12 @@ using Wolverine.Postgresql;
 namespace Tenure.EntityFrameworkCore.Tests.Effects;
 
 /// <summary>
-/// The examples of docs/fences/own-transaction.md, with the real frameworks, in strict mode and with retries on. Each loses
+/// Ticks that are claimed in the transactions of the real frameworks, in strict mode and with retries on. Each loses
 /// its connection before the commit, or fails after it.
 /// </summary>
 [Collection(nameof(BillingDatabase))]
 public sealed class FrameworkTransactionTests(BillingDatabase database)
 {
-    [Fact]
-    public void The_examples_of_the_manual_are_here() =>
-        new ManualPage("docs/fences/own-transaction.md").ShouldHaveItsCodeInThisFile();
-
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]

@@ -93,7 +93,7 @@ internal sealed class Stage(Product product, Server server) : IAsyncDisposable
         UNION ALL SELECT id - {key}, amount FROM payments WHERE id BETWEEN {key} AND {key + KeysPerRun - 2} ORDER BY 1
         """));
 
-    /// <summary>The differences in docs/fences/sql.md: at these levels, the fence's check takes the transaction's snapshot.</summary>
+    /// <summary>As docs/reference/fences.md says, at these levels the fence's check takes the transaction's snapshot.</summary>
     public bool CheckTakesSnapshot(IsolationLevel level) => product switch
     {
         Product.Postgres => level is IsolationLevel.RepeatableRead or IsolationLevel.Snapshot or IsolationLevel.Serializable,

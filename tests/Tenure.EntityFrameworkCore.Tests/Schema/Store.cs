@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore.Migrations;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-/// <summary>The model of docs/fences/schema.md. Its only migration is what <c>dotnet ef</c> would scaffold for it.</summary>
+/// <summary>A model with Tenure's tables and a fence. Its only migration is what <c>dotnet ef</c> would scaffold for it.</summary>
 internal sealed class Store(DbContextOptions<Store> options) : TestContext(options)
 {
     public DbSet<Report> Reports => Set<Report>();

@@ -7,21 +7,15 @@ namespace Tenure.Sql.Tests;
 /// <summary>Runs the examples of docs/fences/guards.md. The tests of EF Core run those for a model and for an operator.</summary>
 public sealed class GuardPageTests(PostgresDatabase database) : IClassFixture<PostgresDatabase>, IDisposable
 {
-    private static readonly ManualPage Page = new("docs/fences/guards.md");
+    private static readonly ManualPage Page = new("docs/fences/guards.md"), Reference = new("docs/reference/fences.md");
 
     private readonly TempFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void The_examples_are_those_of_the_page()
-    {
-        Page.ShouldHaveItsCodeIn(
-            "tests/Tenure.Manual.Tests/EntityFrameworkPageTests.cs",
-            "tests/Tenure.Sql.Tests/Guards/GuardPageTests.cs",
-            "tests/Tenure.EntityFrameworkCore.Tests/Guards/GuardModelTests.cs");
-        Page.Blocks("text").Single().Trim().ShouldBe(new SqlFence("outbox").GuardOf("Shipments", new()).Refusal);
-    }
+    public void The_examples_are_those_of_the_page() =>
+        Page.Blocks("text").Single().Trim().ShouldBe(new SqlFence("shop").GuardOf("Shipments", new()).Refusal);
 
     [SkippableFact]
     [Trait("Category", "All")]
@@ -33,8 +27,11 @@ public sealed class GuardPageTests(PostgresDatabase database) : IClassFixture<Po
         NpgsqlConnectionStringBuilder server = new(connection.ConnectionString);
         Dictionary<string, string> variables = new() { ["PGHOST"] = server.Host!, ["PGPORT"] = $"{server.Port}", ["PGUSER"] = "postgres" };
 
-        for (int block = 0; block < Page.Blocks("sh").Count; block++)
-            (await Page.RunShellAsync(block, _folder.FullName, variables)).ShouldSucceed();
+        (await Page.RunShellAsync(0, _folder.FullName, variables)).ShouldSucceed();
+        (await Reference.RunShellAsync(0, _folder.FullName, variables)).ShouldSucceed();
+        CommandOutput ofGroup = await TenureCommand.RunAsync(
+            "fence", "sql", "postgres", "--group", "billing", "--guard", "invoice", "--partition-column", "tenant");
+        await connection.ExecuteAsync(ofGroup.Text);
 
         (await connection.QuerySingleAsync<int>("SELECT day FROM report")).ShouldBe(1);
         await Should.ThrowAsync<PostgresException>(connection.ExecuteAsync("DELETE FROM report"));

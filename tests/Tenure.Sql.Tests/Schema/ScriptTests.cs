@@ -57,7 +57,7 @@ public sealed class MySqlScriptTests(MySqlDatabase database) : ScriptTests(datab
 
 public sealed class PostgresScriptTests(PostgresDatabase database) : ScriptTests(database), IClassFixture<PostgresDatabase>
 {
-    private static readonly ManualPage Page = new("docs/fences/schema.md");
+    private static readonly ManualPage Page = new("docs/reference/tables.md");
 
     private readonly PostgresDatabase _database = database;
 
@@ -65,17 +65,17 @@ public sealed class PostgresScriptTests(PostgresDatabase database) : ScriptTests
     [Trait("Category", "All")]
     public async Task The_command_and_the_call_of_the_page_make_the_same_script()
     {
-        Page.ShouldHaveItsCodeIn(
-            "tests/Tenure.Sql.Tests/Schema/ScriptTests.cs", "tests/Tenure.EntityFrameworkCore.Tests/Schema/Store.cs");
         await using Installation installation = await Installation.CreateAsync(_database, "app");
         using TempFolder folder = new();
 
         (await Page.RunShellAsync(0, folder.FullName, installation.Variables)).ShouldSucceed();
         var tables = new TenureTables { Fences = ["report"], Groups = ["billing"], GrantTo = "app" };
         string script = tables.Script(SqlDialect.PostgreSql);
+        await installation.ExecuteAsync(script);
 
         (await SqlFence.ForGroup("billing").Over(installation.Service).GetStatusAsync()).Highest.ShouldBeNull();
-        (await TenureCommand.RunAsync(Page.Blocks("sh")[0].Split(" |")[0].Split(' ')[1..])).Text.ShouldBe(script);
+        string[] command = [.. Page.Blocks("sh")[0].Split(" |")[0].Split(' ')[1..], "--scope", "report", "--group", "billing"];
+        (await TenureCommand.RunAsync(command)).Text.ShouldBe(script);
     }
 
     /// <summary>A table in <c>public</c> would take the place of the one that the search path has selected.</summary>

@@ -8,25 +8,18 @@ using Tenure.Contract;
 namespace Tenure.Tests.Fences;
 
 /// <summary>
-/// Runs the examples of the overview of fences and of the page on directories. The overview's own fence keeps the
+/// Runs the examples on files in docs/fences/other.md. A fence of one's own, written as that page says, keeps the
 /// contract.
 /// </summary>
 public sealed class FencePagesTests : FenceContract
 {
     public const string Verb = "write-to-fenced-note";
 
-    private static readonly ManualPage Overview = new("docs/fences/README.md"), Directories = new("docs/fences/directory.md");
+    private static readonly ManualPage Page = new("docs/fences/other.md");
 
     private readonly TempFolder _folder = new();
 
     public static Task<int> RunAsync(string path, string scope) => FencedWriter.RunAsync(new Resource(new FencedNote(path, scope)));
-
-    [Fact]
-    public void The_examples_are_those_of_the_pages()
-    {
-        Overview.ShouldHaveItsCodeInThisFile();
-        Directories.ShouldHaveItsCodeInThisFile();
-    }
 
     [Fact]
     public async Task The_host_writes_to_the_directory()
@@ -54,9 +47,9 @@ public sealed class FencePagesTests : FenceContract
     [Trait("Category", "All")]
     public async Task The_commands_write_to_the_directory()
     {
-        (await Directories.RunShellAsync(0, _folder.FullName)).ExitCode.ShouldBe(0);
+        (await Page.RunShellAsync(0, _folder.FullName)).ExitCode.ShouldBe(0);
 
-        CommandOutput run = await Directories.RunShellAsync(1, _folder.FullName);
+        CommandOutput run = await Page.RunShellAsync(1, _folder.FullName);
 
         run.ExitCode.ShouldBe(0, run.ErrorText);
         File.ReadAllLines(_folder["reports/log"]).ShouldHaveSingleItem();

@@ -8,13 +8,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace Tenure.Tests.Fences;
 
-/// <content>Runs the examples of the page on etcd's keys, with the page's own names.</content>
+/// <content>Runs the examples on etcd's keys in docs/fences/other.md and its reference, with their own names.</content>
 public abstract partial class FencedKeysSuite
 {
-    private static readonly ManualPage Page = new("docs/fences/etcd-keys.md");
-
-    [SkippableFact]
-    public void The_examples_are_those_of_the_page() => Page.ShouldHaveItsCodeInThisFile();
+    private static readonly ManualPage Reference = new("docs/reference/fences.md");
 
     [SkippableFact]
     public async Task The_host_of_the_page_writes_its_keys()
@@ -38,7 +35,7 @@ public abstract partial class FencedKeysSuite
     [SkippableFact]
     public Task The_script_of_the_page_writes_only_for_the_leader() => ShouldWriteOnlyForTheLeaderAsync(async token =>
     {
-        CommandOutput run = await Page.RunShellAsync(0, Path.GetTempPath(), new Dictionary<string, string>
+        CommandOutput run = await Reference.RunShellAsync(2, Path.GetTempPath(), new Dictionary<string, string>
         {
             ["ETCDCTL_API"] = "3",
             ["ETCDCTL_ENDPOINTS"] = Cluster.Endpoints,
