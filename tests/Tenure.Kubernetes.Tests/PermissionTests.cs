@@ -54,7 +54,7 @@ public sealed class PermissionTests : ElectionTestBase
     {
         await using StandInApiServer server = new();
         await server.ServeAsync();
-        string row = File.ReadLines(Path.Combine(SourceTree.Root, "docs", "backends", "kubernetes.md"))
+        string row = File.ReadLines(Path.Combine(SourceTree.Root, "docs", "reference", "permissions.md"))
             .Single(line => line.StartsWith("| a [startup step]", StringComparison.Ordinal));
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddLeaderElection("report")

@@ -4,15 +4,9 @@ using Microsoft.Extensions.Options;
 
 namespace Tenure.Redis.Tests;
 
-/// <summary>Hosts, and the examples of the manual.</summary>
+/// <summary>Hosts that elect and fence in Redis.</summary>
 public sealed class HostTests(SharedDeployment shared) : RedisTestBase, IClassFixture<SharedDeployment>
 {
-    [Theory]
-    [InlineData("docs/backends/redis.md")]
-    [InlineData("docs/fences/redis.md")]
-    public void The_manual_shows_the_code_of_these_tests(string page) =>
-        new ManualPage(page).ShouldHaveItsCodeInThisFile();
-
     [SkippableFact]
     public async Task A_leader_writes_through_the_fence_with_the_multiplexer_of_the_container()
     {

@@ -12,8 +12,8 @@ public sealed class RedisRunTests(SharedDeployment shared) : MixedVersionSuite, 
         RedisServer server = await shared.RedisAsync();
         using TempFolder folder = new();
 
-        CommandOutput run = await new ManualPage("docs/backends/redis.md")
-            .RunShellAsync(0, folder.FullName, new Dictionary<string, string> { ["TENURE_REDIS"] = server.Address });
+        CommandOutput run = await new ManualPage("docs/reference/backends.md")
+            .RunShellAsync(1, folder.FullName, new Dictionary<string, string> { ["TENURE_REDIS"] = server.Address });
 
         run.Lines.ShouldBe(
             ["led", $"nobody leads 'report' on redis at {server.Address}, database 0, key prefix 'tenure:'"],

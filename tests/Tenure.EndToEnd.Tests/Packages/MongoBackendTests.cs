@@ -18,10 +18,7 @@ public sealed class MongoBackendTests
     public void The_page_shows_the_code_of_the_sample() => Page.ShouldHaveItsCodeIn(
         $"{Sample}/MongoRecord.cs",
         $"{Sample}/Program.cs",
-        $"{Sample}/Tests/MongoRecordTests.cs",
-        $"{Sample}/Tests/MongoElectionTests.cs",
-        $"{Sample}/Tests/MongoFenceTests.cs",
-        $"{Sample}/Tests/ReplicaSet.cs");
+        $"{Sample}/Tests/MongoRecordTests.cs");
 
     [Fact]
     public void The_adapter_has_at_most_forty_lines() =>

@@ -18,7 +18,7 @@ public sealed class TutorialOnMariaDbTests() : MySqlTutorialTests(MySqlServer.St
 /// </summary>
 public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, string version) : IAsyncLifetime
 {
-    private static readonly ManualPage Page = new("docs/start/mysql.md");
+    private static readonly ManualPage Page = new("docs/backends/sql.md");
     private static readonly HttpClient Client = new();
 
     private readonly ConcurrentQueue<string> _failures = [];
@@ -40,13 +40,13 @@ public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, st
     }
 
     [SkippableTheory]
-    [InlineData("Microting's provider")]
+    [InlineData("Set up MySQL or MariaDB")]
     [InlineData("Oracle's provider")]
-    public async Task No_request_fails_and_each_tick_has_one_report_through_a_pause_a_kill_and_a_deployment(string provider)
+    public async Task No_request_fails_and_each_tick_has_one_report_through_a_pause_a_kill_and_a_deployment(string section)
     {
         await using MySqlServer server = await startServer();
         using Newcomer user = await Newcomer.ArriveAsync();
-        await SetUpAsync(user, server, provider);
+        await SetUpAsync(user, server, section);
         Replica[] first = await Task.WhenAll(StartAsync(user), StartAsync(user), StartAsync(user));
         // The table is locked nearly all the time, so that requests are in flight in the database, and need little CPU time.
         await using ChildProcess locks = ChildProcess.Start(
@@ -69,14 +69,15 @@ public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, st
         _failures.ShouldBeEmpty();
     }
 
-    private async Task SetUpAsync(Newcomer user, MySqlServer server, string provider)
+    private async Task SetUpAsync(Newcomer user, MySqlServer server, string section)
     {
         (await Command.RunAsync("sh", ["-c", server.Client], Page.Blocks("sql")[0])).ShouldSucceed();
         await CreateProjectAsync(user);
-        await user.TypeAsync("Shop", Page.Blocks("sh", provider)[0]);
-        IReadOnlyList<string> code = Page.Blocks("csharp", provider);
+        await user.TypeAsync("Shop", Page.Blocks("sh", section)[0]);
+        IReadOnlyList<string> code = Page.Blocks("csharp", section);
         await SwitchDatabaseAsync(user, code[0].Replace("localhost", $"127.0.0.1;Port={server.Port}").Replace("8.4.2-mysql", version));
         string job = user["Shop/NightlyReport.cs"];
+        // The first section goes on with a registration and a job, for which the tutorial has its own.
         if (code is [_, var record]) await File.WriteAllLinesAsync(job, [.. (await File.ReadAllLinesAsync(job))[..^1], record]);
         await user.TypeAsync("Shop", "dotnet build --output out");
     }

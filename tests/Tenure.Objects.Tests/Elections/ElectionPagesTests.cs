@@ -6,15 +6,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace Tenure.Objects.Tests;
 
-/// <summary>Runs the examples of the pages on Azure Blob Storage and S3.</summary>
+/// <summary>Hosts on Azure Blob Storage and S3. BackendPagesTests compares docs/backends/others.md with this file.</summary>
 [Collection(nameof(OnBothStores))]
 public sealed class ElectionPagesTests(Azurite azure, Minio minio)
 {
-    [Theory]
-    [InlineData("docs/backends/azure-blobs.md")]
-    [InlineData("docs/backends/s3.md")]
-    public void The_examples_are_those_of_the_page(string page) => new ManualPage(page).ShouldHaveItsCodeInThisFile();
-
     [SkippableFact]
     public async Task A_host_and_a_plain_candidate_meet_in_Azure_Blob_Storage()
     {

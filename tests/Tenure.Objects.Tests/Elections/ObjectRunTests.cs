@@ -19,7 +19,7 @@ public sealed class S3RunTests(Minio server) : ObjectRunTests(server, "s3", "buc
 }
 
 /// <param name="server">The server with the objects.</param>
-/// <param name="backend">The name of the store's page.</param>
+/// <param name="backend">The store's name in the command.</param>
 /// <param name="term">The store's word for a bucket.</param>
 public abstract class ObjectRunTests(ObjectServer server, string backend, string term) : RunSuite
 {
@@ -35,9 +35,10 @@ public abstract class ObjectRunTests(ObjectServer server, string backend, string
         await server.BucketAsync();
         await BucketOfPage.CreateAsync();
         using TempFolder folder = new();
+        ManualPage page = new("docs/reference/backends.md");
+        int block = page.Blocks("sh").Index().Single(each => each.Item.Contains($"--backend {backend} ", StringComparison.Ordinal)).Index;
 
-        CommandOutput run = await new ManualPage($"docs/backends/{backend}.md")
-            .RunShellAsync(0, folder.FullName, ObjectCommandTests.Variables(Port));
+        CommandOutput run = await page.RunShellAsync(block, folder.FullName, ObjectCommandTests.Variables(Port));
 
         (run.ExitCode, run.Text).ShouldBe((0, "leading"), run.ErrorText);
         (await BucketOfPage.ListAsync("")).ShouldBe(["tenure/report"]);

@@ -27,7 +27,7 @@ public sealed class Deployment(RedisServer primary, RedisServer? other = null, R
     /// <summary>The manual's user of a server with data, and that of a Sentinel, as lines of their configuration.</summary>
     private static string[] Users =>
     [
-        .. new ManualPage("docs/backends/redis.md").Blocks("text", "Permissions")
+        .. new ManualPage("docs/reference/permissions.md").Blocks("text", "Redis")
             .Select(command => command.Replace("ACL SETUSER", "user").Replace("PASSWORD", "secret")),
     ];
 

@@ -10,7 +10,7 @@ using Npgsql;
 
 namespace Tenure.Sql.Tests;
 
-/// <summary>Runs the examples of docs/backends/sql.md and sql-server.md, and hosts that are set up wrongly.</summary>
+/// <summary>Runs hosts with <c>UseSql</c>, also the example of docs/reference/backends.md and those that are set up wrongly.</summary>
 [Collection(nameof(MariaDatabase))]
 public sealed class ElectionHostTests(MariaDatabase maria, SqlServerDatabase sqlServer)
     : IClassFixture<SqlServerDatabase>, IDisposable
@@ -22,11 +22,8 @@ public sealed class ElectionHostTests(MariaDatabase maria, SqlServerDatabase sql
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [InlineData("sql")]
-    [InlineData("sql-server")]
-    public void Every_example_of_the_page_is_in_this_file(string page) =>
-        new ManualPage($"docs/backends/{page}.md").ShouldHaveItsCodeInThisFile();
+    [Fact]
+    public void Every_example_of_the_page_is_in_this_file() => new ManualPage("docs/reference/backends.md").ShouldHaveItsCodeInThisFile();
 
     [SkippableFact]
     public async Task A_host_elects_and_fences_in_the_data_source_of_its_container()

@@ -13,7 +13,7 @@ public sealed class MariaDbRunTests(MariaDatabase database) : RunSuite
         using TempFolder folder = new();
         Dictionary<string, string> environment = new() { ["TENURE_MYSQL"] = await database.ConnectionStringAsync() };
 
-        CommandOutput run = await new ManualPage("docs/backends/sql.md").RunShellAsync(0, folder.FullName, environment);
+        CommandOutput run = await new ManualPage("docs/reference/backends.md").RunShellAsync(0, folder.FullName, environment);
 
         (run.ExitCode, run.Text).ShouldBe((0, "leader on MySQL\nleader on SQLite"), run.ErrorText);
     }

@@ -112,13 +112,14 @@ public abstract class TableTests(Database database) : ElectionTestBase
 
     protected string StatementOfTheManual()
     {
-        (string page, int block) = database.Dialect switch
+        int block = database.Dialect switch
         {
-            SqlDialect.MySql => ("sql", 0),
-            SqlDialect.Sqlite => ("sql", 1),
-            _ => ("sql-server", 0),
+            SqlDialect.MySql => 0,
+            SqlDialect.Sqlite => 1,
+            _ => 2,
         };
-        return new ManualPage($"docs/backends/{page}.md").Blocks("sql")[block].Replace("tenure_record", Table);
+        return new ManualPage("docs/backends/sql.md").Blocks("sql", "Create only the table of elections")[block]
+            .Replace("tenure_record", Table);
     }
 
     /// <param name="settings">Is appended to the connection string.</param>
