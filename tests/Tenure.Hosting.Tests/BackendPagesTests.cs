@@ -43,6 +43,7 @@ public sealed class BackendPagesTests(SharedPostgres shared) : IClassFixture<Sha
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_job_runs_behind_PgBouncer_and_listens_beside_it()
     {
         PostgresServer server = await shared.Server;
