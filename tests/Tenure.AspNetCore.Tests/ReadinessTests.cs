@@ -14,7 +14,7 @@ public sealed class ReadinessTests
     [Fact]
     public async Task The_predicate_of_the_manual_keeps_a_replica_ready_after_a_failed_job()
     {
-        File.ReadAllText(Path.Combine(SourceTree.Root, "docs/library/hosting.md"))
+        File.ReadAllText(Path.Combine(SourceTree.Root, "docs/reference/leader-work.md"))
             .ShouldContain("""Predicate = check => !check.Tags.Contains("tenure")""");
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));

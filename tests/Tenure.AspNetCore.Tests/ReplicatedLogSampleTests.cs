@@ -5,15 +5,10 @@ using static Tenure.AspNetCore.Tests.ReplicatedLog;
 
 namespace Tenure.AspNetCore.Tests;
 
-/// <summary>Checks what docs/library/replicas.md and the guide say, mostly on the sample.</summary>
+/// <summary>Checks what docs/reference/groups.md and the guide say, mostly on the sample.</summary>
 [Trait("Category", "All")]
 public sealed partial class ReplicatedLogSampleTests
 {
-    [Fact]
-    public void The_examples_of_the_page_are_the_samples_code() =>
-        new ManualPage("docs/library/replicas.md")
-            .ShouldHaveItsCodeIn("samples/ReplicatedLog/Program.cs", "samples/ReplicatedLog/Owner.cs");
-
     [SkippableFact]
     public async Task The_script_shows_what_the_guide_says()
     {

@@ -11,7 +11,7 @@ public sealed class CopyDrills
         await production.ShouldWorkOnAsync(production.Primary);
         long orders = await production.Primary.CountAsync("purchase");
 
-        // These are the steps of "Copying a database" in docs/library/routing.md.
+        // These are the steps of "Copying a database" in docs/reference/groups.md.
         await staging.Primary.RestoreAsync(await production.Primary.BackUpAsync());
         await staging.UntilAsync(
             "the copied leases have expired", async () => await staging.Primary.CountAsync("tenure_election WHERE expires > now()") == 0);

@@ -9,7 +9,7 @@ using Npgsql;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-/// <summary>Contexts in the work of partitions, among them the example of docs/fences/groups.md.</summary>
+/// <summary>Contexts in the work of partitions.</summary>
 public sealed class GroupTests(PostgresDatabase postgres, MySqlDatabase mysql, SqliteDatabase sqlite)
     : IClassFixture<PostgresDatabase>, IClassFixture<MySqlDatabase>, IClassFixture<SqliteDatabase>
 {

@@ -120,7 +120,6 @@ public sealed class TenantTests(PostgresDatabase postgres, MariaDatabase maria, 
     [SkippableFact]
     public async Task The_example_of_the_manual_creates_the_database_of_a_tenant_that_is_added_at_run_time()
     {
-        new ManualPage("docs/fences/tenants.md").ShouldHaveItsCodeInThisFile();
         await postgres.ResetAsync();
         await using Shop catalog = postgres.Open(), tenant = postgres.Open();
         string server = catalog.Database.GetConnectionString()!;

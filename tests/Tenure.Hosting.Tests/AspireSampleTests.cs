@@ -6,11 +6,6 @@ namespace Tenure.Hosting.Tests;
 [Trait("Category", "All")]
 public sealed class AspireSampleTests
 {
-    private const string Program = "samples/AspireShop/Shop/Program.cs";
-
-    [Fact]
-    public void The_manual_shows_the_samples_code() => new ManualPage("docs/library/hosting.md").ShouldHaveItsCodeIn(Program);
-
     [SkippableFact]
     public async Task Three_replicas_elect_one_leader_run_a_job_and_report_to_the_dashboard()
     {

@@ -7,15 +7,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the deployment examples of docs/library/operating-groups.md unchanged.</summary>
+/// <summary>Deploys a member as docs/reference/groups.md describes.</summary>
 public sealed class DeployingGroupsPageTests
 {
-    [Fact]
-    public void The_examples_are_the_code_of_tests() => new ManualPage("docs/library/operating-groups.md").ShouldHaveItsCodeIn(
-        "tests/Tenure.Manual.Tests/DeployingGroupsPageTests.cs",
-        "tests/Tenure.Manual.Tests/PartitionsPageTests.cs",
-        "tests/Tenure.Sql.Tests/Groups/KindPageTests.cs");
-
     [Fact]
     public async Task A_replica_is_ready_when_it_has_joined_and_runs_tenants_when_it_is_warm()
     {

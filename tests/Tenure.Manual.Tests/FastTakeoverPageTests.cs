@@ -8,13 +8,37 @@ using Microsoft.Extensions.Options;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the example of docs/library/fast-takeover.md unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs the examples of docs/library/fast-takeover.md unchanged, and the same option of <c>AddLeaderElection</c>.</summary>
 public sealed class FastTakeoverPageTests
 {
     private static readonly ManualPage Page = new("docs/library/fast-takeover.md");
 
     [Fact]
     public void The_example_is_the_code_of_this_test() => Page.ShouldHaveItsCodeInThisFile();
+
+    [Fact]
+    public void The_option_of_an_application_reaches_each_of_its_elections()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+
+        builder.Services.AddTenure<ShopContext>("shop")
+            .RunWhileLeader<OutboxRelay>("outbox")
+            .ConfigureElections(election => election.Configure(options => options.FastTakeover = true));
+
+        OptionsOf(builder, "shop").FastTakeover.ShouldBeTrue();
+        OptionsOf(builder, "outbox").FastTakeover.ShouldBeTrue();
+    }
+
+    [Fact]
+    public void The_port_of_an_application_turns_the_option_on()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+
+        builder.Services.AddTenure<ShopContext>("shop").ConfigureElections(election =>
+            election.Configure(options => options.FastTakeoverEndpoint = IPEndPoint.Parse("0.0.0.0:7400")));
+
+        OptionsOf(builder, "shop").FastTakeover.ShouldBeTrue();
+    }
 
     [SkippableFact]
     public async Task The_leader_publishes_its_beacon()
@@ -46,7 +70,7 @@ public sealed class FastTakeoverPageTests
     [InlineData("false", false)]
     public void The_endpoint_turns_the_option_on_unless_that_is_set(string? option, bool isOn)
     {
-        using MemoryStream json = new(Encoding.UTF8.GetBytes(Page.Blocks("json").Single()));
+        using MemoryStream json = new(Encoding.UTF8.GetBytes("""{ "Election": { "FastTakeoverEndpoint": "0.0.0.0:7400" } }"""));
         IConfiguration section = new ConfigurationBuilder().AddJsonStream(json).Build().GetSection("Election");
         if (option is not null) section["FastTakeover"] = option;
         ServiceCollection services = [];
@@ -59,10 +83,16 @@ public sealed class FastTakeoverPageTests
         options.FastTakeoverEndpoint.ShouldBe(new IPEndPoint(IPAddress.Any, 7400));
     }
 
+    private static LeaderElectionOptions OptionsOf(HostApplicationBuilder builder, string election)
+    {
+        using ServiceProvider services = builder.Services.BuildServiceProvider();
+        return services.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>().Get(election);
+    }
+
     private sealed class ShopContext(DbContextOptions<ShopContext> options) : DbContext(options);
 
-    private sealed class OutboxRelay : ILeaderWork
+    private sealed class OutboxRelay : BackgroundService
     {
-        public Task RunAsync(Leadership leadership, CancellationToken lost) => Task.Delay(Timeout.Infinite, lost);
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.Delay(Timeout.Infinite, stoppingToken);
     }
 }

@@ -14,11 +14,10 @@ using Npgsql;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/library/leader-work.md and docs/reference/options.md unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs <c>AddLeaderElection</c> on a real PostgreSQL, with the examples of docs/reference/leader-work.md unchanged.</summary>
 public sealed class LibraryPageTests : IAsyncLifetime
 {
-    private static readonly ManualPage Page = new("docs/library/leader-work.md");
-    private static readonly ManualPage OptionsPage = new("docs/reference/options.md");
+    private static readonly ManualPage Page = new("docs/reference/leader-work.md");
 
     private PostgresServer? _server;
 
@@ -30,15 +29,10 @@ public sealed class LibraryPageTests : IAsyncLifetime
     }
 
     [Fact]
-    public void The_examples_are_the_code_of_these_tests()
-    {
-        Page.ShouldHaveItsCodeInThisFile();
-        OptionsPage.ShouldHaveItsCodeInThisFile();
-    }
-
-    [Fact]
-    public void The_readme_shows_the_guard_of_the_first_example() =>
-        Page.Blocks("csharp").ShouldContain(new ManualPage("README.md").Blocks("csharp")[1]);
+    public void The_examples_are_the_code_of_tests() => Page.ShouldHaveItsCodeIn(
+        "tests/Tenure.Manual.Tests/LibraryPageTests.cs",
+        "tests/Tenure.Manual.Tests/RecordsPageTests.cs",
+        "tests/Tenure.Manual.Tests/Work/TestHostPageTests.cs");
 
     [SkippableFact]
     public async Task The_relay_writes_with_its_token()
@@ -196,7 +190,7 @@ public sealed class LibraryPageTests : IAsyncLifetime
     public async Task The_configuration_sets_the_options()
     {
         WebApplicationBuilder builder = Builder();
-        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(OptionsPage.Blocks("json").Single())));
+        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(Page.Blocks("json").Single())));
         builder.Services.AddLeaderElection("billing")
             .Configure(builder.Configuration.GetSection("Billing"))
             .UseEtcd(builder.Configuration.GetSection("Etcd"));

@@ -8,11 +8,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/library/partitions.md unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs the kinds of groups of docs/reference/groups.md, with its examples unchanged.</summary>
 public sealed class PartitionsPageTests
 {
     [Fact]
-    public void The_examples_are_the_code_of_these_tests() => new ManualPage("docs/library/partitions.md").ShouldHaveItsCodeInThisFile();
+    public void The_examples_are_the_code_of_tests() => new ManualPage("docs/reference/groups.md").ShouldHaveItsCodeIn(
+        "tests/Tenure.Manual.Tests/PartitionsPageTests.cs", "tests/Tenure.Manual.Tests/RoutingPageTests.cs");
 
     [SkippableFact]
     public async Task Each_tenant_is_relayed_under_its_own_fence_also_one_that_is_added_later()

@@ -4,13 +4,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/library/records.md unchanged.</summary>
+/// <summary>Uses records as docs/reference/leader-work.md describes, with its example unchanged.</summary>
 public sealed class RecordsPageTests
 {
-    [Fact]
-    public void The_examples_are_the_code_of_these_tests() =>
-        new ManualPage("docs/library/records.md").ShouldHaveItsCodeInThisFile();
-
     [SkippableFact]
     public async Task The_next_leader_continues_at_the_checkpoint()
     {

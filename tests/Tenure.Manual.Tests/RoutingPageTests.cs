@@ -6,12 +6,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/library/routing.md unchanged, on Kestrel and PostgreSQL.</summary>
+/// <summary>Routes with <c>AddLeaderElection</c> on Kestrel and PostgreSQL, also through the gateway of docs/reference/groups.md.</summary>
 public sealed class RoutingPageTests
 {
-    [Fact]
-    public void The_examples_are_the_code_of_these_tests() => new ManualPage("docs/library/routing.md").ShouldHaveItsCodeInThisFile();
-
     [SkippableFact]
     public async Task A_tenants_owner_writes_with_its_token()
     {

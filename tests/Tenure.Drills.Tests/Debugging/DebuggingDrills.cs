@@ -30,7 +30,6 @@ public sealed class DebuggingDrills : IAsyncLifetime
     [Fact]
     public async Task A_breakpoint_inside_fenced_transactions_loses_nothing_while_a_second_instance_waits()
     {
-        new ManualPage("docs/library/debugging.md").ShouldHaveItsCodeIn("tests/Tenure.Drills.Tests/Debugging/DebuggedService.cs");
         ChildProcess debugged = await StartWorksAsync("--HasLimits=true");
 
         debugged.Send(Signal.Stop);

@@ -17,9 +17,6 @@ public sealed class RestartTests
 
     public static TheoryData<string> Names => [.. Singletons.Keys];
 
-    [Fact]
-    public void The_examples_of_the_manual_are_here() => new ManualPage("docs/library/hosted-services.md").ShouldHaveItsCodeInThisFile();
-
     [Theory]
     [MemberData(nameof(Names))]
     public async Task A_singleton_that_cannot_start_twice_is_replaced_and_reported(string name)

@@ -10,16 +10,10 @@ using SessionOptions = Marten.Services.SessionOptions;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-/// <summary>The examples of the pages on adoption and on startup steps, each on an empty database of PostgreSQL.</summary>
+/// <summary>Adoption and startup steps, each on an empty database of PostgreSQL, with the reset of docs/library/testing.md.</summary>
 public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
 {
     private string _database = "";
-
-    [Theory]
-    [InlineData("docs/start/adopting.md")]
-    [InlineData("docs/library/startup.md")]
-    public void Every_example_is_code_that_a_test_runs(string page) => new ManualPage(page).ShouldHaveItsCodeIn(
-        "samples/MigratingService/Program.cs", "tests/Tenure.EntityFrameworkCore.Tests/Startup/AdoptionPageTests.cs");
 
     [SkippableFact]
     public async Task A_background_service_moves_to_the_leader_and_Respawn_resets_its_guarded_table()

@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.Manual.Tests.UnitTesting;
 
-// The first example of docs/library/testing.md.
+// A user's test of a job of AddJobs.
 public sealed class BillTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.Manual.Tests.UnitTesting;
 
-// The application of docs/library/testing.md.
+// The application of BillTests.
 public static class BillingServices
 {
     public static IServiceCollection AddBilling(this IServiceCollection services) => services

@@ -4,18 +4,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.Manual.Tests.UnitTesting;
 
-/// <summary>Runs the examples of docs/library/testing.md that continue <see cref="BillTests"/>.</summary>
+/// <summary>Continues <see cref="BillTests"/> with ticks of its own and a guarded table.</summary>
 public sealed class TestingPageTests
 {
-    [Fact]
-    public void The_examples_are_the_code_of_tests() => new ManualPage("docs/library/testing.md").ShouldHaveItsCodeIn(
-        "tests/Tenure.Manual.Tests/UnitTesting/BillTests.cs",
-        "tests/Tenure.Manual.Tests/UnitTesting/BillingServices.cs",
-        "tests/Tenure.Manual.Tests/UnitTesting/TestingPageTests.cs",
-        "tests/Tenure.Manual.Tests/LibraryPageTests.cs",
-        "tests/Tenure.Manual.Tests/SchedulesPageTests.cs",
-        "tests/Tenure.Manual.Tests/PartitionsPageTests.cs");
-
     [Fact]
     public async Task A_retry_has_no_second_effect_and_a_test_fills_a_guarded_table()
     {

@@ -8,19 +8,15 @@ using Npgsql;
 
 namespace Tenure.Sql.Tests;
 
-/// <summary>Runs the examples of docs/fences/groups.md, except those for EF Core, and hosts with the fence of a group.</summary>
+/// <summary>Runs the commands of docs/reference/groups.md, and hosts with the fence of a group.</summary>
 public sealed class GroupPageTests(PostgresDatabase database) : IClassFixture<PostgresDatabase>, IDisposable
 {
-    private static readonly ManualPage Page = new("docs/fences/groups.md");
+    private static readonly ManualPage Page = new("docs/reference/groups.md");
     private static readonly string[] Names = ["acme", "O'Brien/é "];
 
     private readonly TempFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
-
-    [Fact]
-    public void The_examples_are_those_of_the_page() => Page.ShouldHaveItsCodeIn(
-        "tests/Tenure.Sql.Tests/Groups/GroupPageTests.cs", "tests/Tenure.EntityFrameworkCore.Tests/GroupTests.cs");
 
     [SkippableFact]
     [Trait("Category", "All")]

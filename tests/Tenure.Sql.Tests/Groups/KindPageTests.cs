@@ -6,7 +6,7 @@ using Npgsql;
 
 namespace Tenure.Sql.Tests;
 
-/// <summary>The change from a leader to a group, as in docs/library/operating-groups.md.</summary>
+/// <summary>The change from a leader to a group, as in docs/reference/groups.md.</summary>
 [Trait("Category", "All")]
 public sealed class KindPageTests(PostgresDatabase database) : IClassFixture<PostgresDatabase>
 {
