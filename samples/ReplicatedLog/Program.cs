@@ -1,5 +1,5 @@
 // A replicated log. Each member stores it on its own disk, and no confirmed entry is lost while one in-sync replica is left.
-// Start three members, each in a terminal of its own, and write to any of them. docs/library/replicas.md explains the rules.
+// Start three members, each in a terminal of its own, and write to any of them. docs/reference/groups.md explains the rules.
 //
 //     dotnet run -- --name a --urls http://127.0.0.1:5001         and b on port 5002, c on port 5003
 //     curl -X POST 'http://127.0.0.1:5001/logs/orders?text=first'
