@@ -95,7 +95,7 @@ public sealed class RepairDrills
     }
 
     private static Task<CommandOutput> RepairAsync(Site site, string recipe) => site.FollowAsync(
-        "docs/library/repair.md",
+        "docs/library/restore.md",
         recipe,
         ("BACKEND", BackendOf(site)),
         ("ELECTIONS", site.Settings.Redis ?? site.Settings.Elections ?? site.Settings.Database),

@@ -6,7 +6,7 @@ using Npgsql;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-/// <summary>Hosts whose jobs share one fence, among them the example of docs/fences/jobs.md.</summary>
+/// <summary>Hosts whose jobs share one fence.</summary>
 public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, SqliteDatabase sqlite)
     : IClassFixture<PostgresDatabase>, IClassFixture<MariaDatabase>, IClassFixture<SqliteDatabase>
 {
@@ -176,7 +176,6 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
     [SkippableFact]
     public async Task Each_tenant_of_the_example_has_one_effect_in_its_own_database()
     {
-        new ManualPage("docs/fences/jobs.md").ShouldHaveItsCodeInThisFile();
         await postgres.ResetAsync();
         await using Shop setup = postgres.Open();
         string server = setup.Database.GetConnectionString()!;

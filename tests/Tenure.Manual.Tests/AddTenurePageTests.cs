@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of the README, docs/start/jobs.md and docs/reference/add-tenure.md unchanged, on SQLite.</summary>
+/// <summary>Runs each member of <c>AddTenure</c> on SQLite, with the examples of the README and docs/reference/add-tenure.md.</summary>
 public sealed class AddTenurePageTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -27,7 +27,6 @@ public sealed class AddTenurePageTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("docs/start/jobs.md")]
     [InlineData("docs/reference/add-tenure.md")]
     [InlineData("README.md")]
     public void The_examples_are_the_code_of_tests(string page) => new ManualPage(page).ShouldHaveItsCodeIn(

@@ -5,7 +5,7 @@ using Npgsql;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>What docs/library/jobs.md says about where a job runs, on a real PostgreSQL.</summary>
+/// <summary>What docs/reference/jobs.md says about where a job runs, on a real PostgreSQL.</summary>
 public sealed class JobSetLoadTests
 {
     private const int Jobs = 130;

@@ -7,14 +7,15 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/library/jobs.md unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs the examples of <c>AddJobs</c> in docs/reference/jobs.md unchanged, on a real PostgreSQL.</summary>
 public sealed class JobsPageTests
 {
-    private static readonly ManualPage Page = new("docs/library/jobs.md");
-
     [Fact]
-    public void The_examples_are_the_code_of_tests() =>
-        Page.ShouldHaveItsCodeIn("tests/Tenure.Manual.Tests/JobsPageTests.cs", "tests/Tenure.Manual.Tests/SchedulesPageTests.cs");
+    public void The_examples_are_the_code_of_tests() => new ManualPage("docs/reference/jobs.md").ShouldHaveItsCodeIn(
+        "tests/Tenure.Manual.Tests/JobsPageTests.cs",
+        "tests/Tenure.Manual.Tests/JobTasksPageTests.cs",
+        "tests/Tenure.Manual.Tests/RestorePageTests.cs",
+        "tests/Tenure.Manual.Tests/SchedulesPageTests.cs");
 
     [SkippableTheory]
     [InlineData(false, "invoice acme 01:30, statement acme 23:00", 0)]
@@ -25,7 +26,7 @@ public sealed class JobsPageTests
         FakeTimeProvider clock = new(DateTimeOffset.Parse("2026-01-01T12:00:00Z"));
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton<TimeProvider>(clock);
-        string json = Page.Blocks("json", "Options").Single();
+        const string json = """{ "Jobs": { "cleanup": { "Enabled": false }, "invoices": { "Expression": "0 4 * * *" } } }""";
         if (isConfigured) builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(json)));
         Register(builder, server.ConnectionString);
         using IHost app = builder.Build();
@@ -48,16 +49,12 @@ public sealed class JobsPageTests
     private static void Register(HostApplicationBuilder builder, string connectionString)
     {
         builder.Services.AddDbContext<ShopContext>(options => options.UseNpgsql(connectionString));
-        var jobs = builder.Services.AddJobs("shop", set => set.MaxConcurrentRuns = 10)
+        var jobs = builder.Services.AddJobs("shop")
             .UsePostgres(connectionString)
-            .FenceDbContext<ShopContext>()
-            .ConfigureDefaults(job =>
-            {
-                job.TimeZone = "Europe/Berlin";
-                job.Attempts = 3;
-                job.KeepErrorMessages = true;
-            });
-        jobs.Add<Invoices>("invoices", "30 2 * * *", job => job.Timeout = TimeSpan.FromHours(1));
+            .FenceDbContext<ShopContext>();
+        jobs.Add<Invoices>("invoices", "30 2 * * *", job => job.Attempts = 3);
+        builder.Services.AddHealthChecks().AddJobs("shop");
+        jobs.ConfigureDefaults(job => job.TimeZone = "Europe/Berlin");
         jobs.Add<Reindex>("reindex", Schedule.Never);   // only by hand
         jobs.Add("cleanup", TimeSpan.FromHours(6), (services, tick, leadership, lost) =>
         {
@@ -65,7 +62,6 @@ public sealed class JobsPageTests
             var expired = db.Carts.Where(cart => cart.Expires < tick.Time);
             return db.Database.ExecuteOnceAsync(tick, token => expired.ExecuteDeleteAsync(token), lost);
         });
-        builder.Services.AddHealthChecks().AddJobs("shop");
         jobs.AddForEach<Statement, TenantSchedules>("statement");
         jobs.ConfigureJobs(builder.Configuration.GetSection("Jobs"));
     }

@@ -4,12 +4,14 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/library/operating-jobs.md unchanged.</summary>
+/// <summary>Operates a job in code, with the example of docs/library/failed-jobs.md.</summary>
 public sealed class OperatingJobsPageTests
 {
     [Fact]
-    public void The_examples_are_the_code_of_tests() => new ManualPage("docs/library/operating-jobs.md").ShouldHaveItsCodeIn(
-        "tests/Tenure.Manual.Tests/OperatingJobsPageTests.cs", "tests/Tenure.Manual.Tests/SchedulesPageTests.cs");
+    public void The_examples_are_the_code_of_tests() => new ManualPage("docs/library/failed-jobs.md").ShouldHaveItsCodeIn(
+        "tests/Tenure.Manual.Tests/FailedJobsPageTests.cs",
+        "tests/Tenure.Manual.Tests/OperatingJobsPageTests.cs",
+        "tests/Tenure.Manual.Tests/RunPagesTests.cs");
 
     [Fact]
     public async Task A_failed_night_of_a_renamed_job_is_in_the_history_and_runs_again()

@@ -9,18 +9,9 @@ using Serilog;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/library/filters.md and docs/library/output.md unchanged.</summary>
+/// <summary>Runs the filter of docs/library/failed-jobs.md, and the log levels of docs/reference/jobs.md.</summary>
 public sealed class RunPagesTests
 {
-    private static readonly ManualPage OutputPage = new("docs/library/output.md");
-
-    [Fact]
-    public void The_examples_are_the_code_of_these_tests()
-    {
-        new ManualPage("docs/library/filters.md").ShouldHaveItsCodeInThisFile();
-        OutputPage.ShouldHaveItsCodeInThisFile();
-    }
-
     [Fact]
     public async Task The_filters_set_the_tenant_and_alert_once()
     {
@@ -55,7 +46,8 @@ public sealed class RunPagesTests
     public async Task The_output_has_the_lines_or_says_how_to_get_them(string logging, string lastLine)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(OutputPage.Blocks("json").Single())));
+        string json = new ManualPage("docs/reference/jobs.md").Blocks("json", "Output").Single();
+        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(json)));
         builder.Logging.SetMinimumLevel(LogLevel.None).AddConfiguration(builder.Configuration.GetSection("Logging"));
         if (logging != "default")
             builder.Services.AddSerilog(_ => { }, preserveStaticLogger: true, writeToProviders: logging == "Serilog");

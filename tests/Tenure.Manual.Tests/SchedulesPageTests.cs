@@ -10,11 +10,9 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of <c>RunOnSchedule</c> in docs/library unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs jobs of <c>RunOnSchedule</c>, among them the example of docs/reference/jobs.md, on a real PostgreSQL.</summary>
 public sealed class SchedulesPageTests
 {
-    private static readonly ManualPage Page = new("docs/library/jobs.md");
-
     [SkippableFact]
     public async Task A_week_passes_in_a_test_and_leaves_seven_reports()
     {
@@ -71,7 +69,7 @@ public sealed class SchedulesPageTests
         WebApplicationBuilder builder = Builder();
         FakeTimeProvider clock = new();
         Uploads uploads = new();
-        string json = Page.Blocks("json", "A job with its own election").Single();
+        const string json = """{ "Cleanup": { "Expression": "@every 6h", "Missed": "None", "Attempts": 2, "RetryDelay": "00:01:00" } }""";
         builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(json)));
         builder.Services.AddSingleton(uploads).AddSingleton<TimeProvider>(clock).UseInMemoryElections();
         builder.Services.AddLeaderElection("cleanup")

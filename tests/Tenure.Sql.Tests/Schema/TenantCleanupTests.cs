@@ -21,7 +21,7 @@ public abstract class TenantCleanupTests(Database database)
             connection, TokenOf("acme"), (_, transaction, ended) => _set.AppendLogAsync(transaction, TokenOf("acme"), new byte[1], ended));
         string[] before = await app.ReadAsync(Positions);
 
-        await app.ExecuteAsync(new ManualPage("docs/library/operating-jobs.md").Blocks("sql", "Forget a tenant").Single());
+        await app.ExecuteAsync(new ManualPage("docs/reference/jobs.md").Blocks("sql", "Forget a tenant").Single());
 
         string[] after = await app.ReadAsync(Positions);
         after.Where(IsOfAcme).ShouldBe(["bill%3Aacme log 1"]);
