@@ -1,12 +1,13 @@
 // A report for each tenant, on SQLite. Start as many of these as you like: each night, each tenant gets exactly one.
 // Here a night lasts five seconds. For real nights, pass "30 2 * * *" instead of the interval.
 //
-//     dotnet run
+//     dotnet run                                    a replica; http://localhost:5080/tenure shows its jobs
+//     dotnet run -- --urls http://localhost:5081    a second one
 
 using Microsoft.EntityFrameworkCore;
 
-HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
-builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
+WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
+builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning).AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 builder.Services.AddDbContext<Shop>(options => options.UseSqlite("Data Source=shop.db"));
 
 builder.Services.AddTenure<Shop>("shop")
@@ -15,4 +16,7 @@ builder.Services.AddTenure<Shop>("shop")
     .UseTenants<Shop>((shop, token) => shop.Tenants.Select(tenant => tenant.Id).ToListAsync(token))
     .AddAtomicTenantJob<ReportWriter>("report", "@every 5s", (job, tenant, tick, token) => job.WriteAsync(tenant, tick.Time, token));
 
-await builder.Build().RunAsync();
+WebApplication app = builder.Build();
+// To have the page in other environments too, give it your operators' policy with RequireAuthorization.
+if (app.Environment.IsDevelopment()) app.MapTenure("/tenure");
+await app.RunAsync();

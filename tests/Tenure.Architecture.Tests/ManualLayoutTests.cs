@@ -7,6 +7,8 @@ namespace Tenure.Architecture.Tests;
 /// <summary>Readers find each page of the manual: from an index, from a message, and from a release's old path.</summary>
 public sealed partial class ManualLayoutTests
 {
+    private const string PromiseTests = "docs/dev/promise-tests.md";
+
     /// <summary>Released messages name these paths. A package's README needs no stub, because it links to its own commit.</summary>
     private static readonly string[] Stubs = ["docs/moving.md", "docs/recovery.md", "docs/security.md"];
 
@@ -38,14 +40,20 @@ public sealed partial class ManualLayoutTests
         Repository.Files.Where(IsMarkdown).Where(page => LinkedFiles(page).Intersect(Stubs).Any()).ShouldBeEmpty();
 
     [Fact]
+    public void Every_guarantee_has_its_section_of_tests() => Headings(PromiseTests).ShouldBe(Headings("docs/start/guarantees.md"));
+
+    [Fact]
     public void Every_test_that_the_guarantees_name_exists()
     {
-        string[] names = [.. TestName().Matches(Repository.Read("docs/start/guarantees.md")).Select(name => name.Value)];
+        string[] names = [.. TestName().Matches(Repository.Read(PromiseTests)).Select(name => name.Value)];
         string code = string.Concat(FilesIn("tests/Tenure.").Concat(FilesIn("src/Tenure.Contract/")).Select(Repository.Read));
 
         names.ShouldNotBeEmpty();
         names.Where(name => !code.Contains($" {name}(", StringComparison.Ordinal)).ShouldBeEmpty();
     }
+
+    private static string[] Headings(string page) =>
+        [.. Repository.Read(page).Split('\n').Where(line => line.StartsWith("## ", StringComparison.Ordinal))];
 
     private static HashSet<string> Unreachable(string index, IEnumerable<string> pages)
     {

@@ -10,7 +10,7 @@ namespace Tenure.TestRunner;
 /// <param name="countsSkipped">Outside CI, a test is also skipped if the machine lacks its server.</param>
 internal sealed partial class UsualRunCheck(string root, IReadOnlyList<TestResult> results, bool countsSkipped)
 {
-    private const string Guarantees = "docs/start/guarantees.md";
+    private const string Guarantees = "docs/dev/promise-tests.md";
 
     /// <summary>The share of the mutants whose finder must be in the usual run.</summary>
     private const double MinMutantShare = 0.9;

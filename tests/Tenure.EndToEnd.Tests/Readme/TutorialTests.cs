@@ -116,8 +116,8 @@ public sealed partial class TutorialTests
         // As if the user's clone had built the packages.
         Directory.CreateDirectory(user["clone"]);
         Directory.CreateSymbolicLink(user["clone/artifacts"], Path.Combine(SourceTree.Root, "artifacts"));
-        string installation = ReadmeText.Blocks("sh").ShouldHaveSingleItem();
-        await user.TypeAsync("clone", installation.Replace("./pack libraries\n", "", StringComparison.Ordinal));
+        string installation = ReadmeText.Blocks("sh")[0];
+        await user.TypeAsync("clone", installation.Replace("./pack libraries && ", "", StringComparison.Ordinal));
 
         await user.TypeAsync(".", Scripts[0]);
         await File.WriteAllTextAsync(user["Shop/NightlyReport.cs"], Code[0]);

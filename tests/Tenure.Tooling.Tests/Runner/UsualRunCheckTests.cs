@@ -9,7 +9,7 @@ public sealed class UsualRunCheckTests : IDisposable
 
     public UsualRunCheckTests()
     {
-        Directory.CreateDirectory(_root["docs/start"]);
+        Directory.CreateDirectory(_root["docs/dev"]);
         Directory.CreateDirectory(_root["tests/mutants"]);
         WritePage("## One leader\n\n| `One_leads_at_a_time` | `A_token_is_always_higher` |");
     }
@@ -21,7 +21,7 @@ public sealed class UsualRunCheckTests : IDisposable
     {
         Failures(Passed("One_leads_at_a_time"), Passed("A_token_is_always_higher")).ShouldBeEmpty();
         Failures(Passed("One_leads_at_a_time"))
-            .ShouldBe(["docs/start/guarantees.md names A_token_is_always_higher, which ./test has not run."]);
+            .ShouldBe(["docs/dev/promise-tests.md names A_token_is_always_higher, which ./test has not run."]);
         Failures(Passed("One_leads_at_a_time"), Passed("A_token_is_always_higher") with { Outcome = Outcome.Skipped })
             .ShouldHaveSingleItem();
     }
@@ -31,7 +31,7 @@ public sealed class UsualRunCheckTests : IDisposable
     {
         WritePage("## One leader\n\n`One_leads_at_a_time`\n\n## No gaps\n\nTrust us.");
 
-        Failures(Passed("One_leads_at_a_time")).ShouldBe(["\"No gaps\" in docs/start/guarantees.md names no test."]);
+        Failures(Passed("One_leads_at_a_time")).ShouldBe(["\"No gaps\" in docs/dev/promise-tests.md names no test."]);
     }
 
     [Theory]
@@ -49,7 +49,7 @@ public sealed class UsualRunCheckTests : IDisposable
 
     private static TestResult Passed(string method) => new("Lease.Tests", "Leases", method, $"Leases.{method}", Outcome.Passed);
 
-    private void WritePage(string promises) => File.WriteAllText(_root["docs/start/guarantees.md"], $"# Guarantees\n\n{promises}");
+    private void WritePage(string promises) => File.WriteAllText(_root["docs/dev/promise-tests.md"], $"# Guarantees\n\n{promises}");
 
     private IEnumerable<string> Failures(params TestResult[] results) =>
         new UsualRunCheck(_root.FullName, results, countsSkipped: false)
