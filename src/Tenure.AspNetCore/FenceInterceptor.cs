@@ -61,7 +61,9 @@ public sealed class FenceInterceptor(IServiceProvider services, object? serviceK
     private static bool IsStandard(string method) =>
         method.StartsWith("/grpc.health.", StringComparison.Ordinal) || method.StartsWith("/grpc.reflection.", StringComparison.Ordinal);
 
-    /// <summary>gRPC does not say which methods write.</summary>
+    /// <summary>
+    /// Whether the endpoint is one of the application's gRPC methods. Each counts, because gRPC does not say which of them write.
+    /// </summary>
     private static bool MayWrite(Endpoint endpoint) =>
         endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { Method.FullName: var method } && !IsStandard(method);
 

@@ -151,7 +151,10 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         }
     }
 
-    /// <summary>Without a tenant, the application's code may throw anything, as late as in <c>OnConfiguring</c>.</summary>
+    /// <summary>
+    /// Returns the configured context, or null with the failure. Without a tenant, the application's code may throw anything, as late as
+    /// in <c>OnConfiguring</c>.
+    /// </summary>
     private static TContext? TryResolve(AsyncServiceScope scope, out Exception? failure)
     {
         failure = null;
@@ -168,7 +171,10 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         }
     }
 
-    /// <summary>Creating a context may build its model, and no tenant would make such a model valid.</summary>
+    /// <summary>
+    /// Whether the exception is about a wrong declaration of a guard. Creating a context may build its model, and no tenant would make
+    /// such a model valid.
+    /// </summary>
     private static bool IsInvalidDeclaration(Exception exception) =>
         exception is NotSupportedException && exception.Source == typeof(DatabaseGuards).Assembly.GetName().Name;
 

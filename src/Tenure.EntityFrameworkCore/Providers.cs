@@ -28,12 +28,18 @@ internal static class Providers
         return provider is null || provider.IsExperimental ? null : provider.Dialect;
     }
 
-    /// <summary>An experimental database needs no consent here, because <c>FenceDbContext</c> requires it.</summary>
+    /// <summary>
+    /// Returns the database's provider for guards. An experimental database needs no consent here, because <c>FenceDbContext</c> requires
+    /// it.
+    /// </summary>
     /// <exception cref="NotSupportedException">The database has no guards.</exception>
     public static SqlProvider ForGuards(string? providerName) =>
         Find(providerName) ?? throw new NotSupportedException($"No table can be guarded: {Unsupported(providerName)}");
 
-    /// <summary>A test's database in memory needs no fence, because no other process can write to it.</summary>
+    /// <summary>
+    /// Whether the context uses EF Core's in-memory provider. A test's database in memory needs no fence, because no other process can
+    /// write to it.
+    /// </summary>
     public static bool IsInMemory(DatabaseFacade database) => database.ProviderName == "Microsoft.EntityFrameworkCore.InMemory";
 
     public static string Unsupported(string? providerName)

@@ -93,7 +93,9 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
             : details with { Job = details.Job with { Note = $"The history is unreadable: {history.Error!.Message}" } };
     }
 
-    /// <summary>The output changes during a run, and is stored after its result, as the message is.</summary>
+    /// <summary>
+    /// Returns how long a cached history is valid. The output changes during a run, and is stored after its result, as the message is.
+    /// </summary>
     private static TimeSpan MaxAgeOf(Reading<IReadOnlyList<JobRun>> history, RunState last)
     {
         bool isRecent = history.At.ToUnixTimeMilliseconds() - (last.Ended ?? last.Started) < ReadCache.Recent.TotalMilliseconds;
@@ -124,10 +126,14 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
         return job;
     }
 
-    /// <summary>They are not disposed of, because a read that has timed out may release its slot later.</summary>
+    /// <summary>
+    /// Creates the limit for concurrent reads. It is not disposed of, because a read that has timed out may release its slot later.
+    /// </summary>
     private static SemaphoreSlim CreateSlots() => new(ReadCache.MaxConcurrentReads);
 
-    /// <summary>The catalog lists the tenants of a renamed source by its former name.</summary>
+    /// <summary>
+    /// Returns the names of the disabled sources, also their former ones, by which the catalog lists a renamed source's tenants.
+    /// </summary>
     private static HashSet<string> DisabledSourcesOf(HostedElection set)
     {
         var workload = (JobSetWorkload)set.Registration.Workload!;

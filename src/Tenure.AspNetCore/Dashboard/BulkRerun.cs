@@ -47,7 +47,10 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
             [.. omissions.Take(MaxOmissions)]);
     }
 
-    /// <summary>An announcement for each job would make thousands of writes compete for one record.</summary>
+    /// <summary>
+    /// Announces all stored reruns in one write to the catalog. An announcement for each job would make thousands of writes compete for
+    /// one record.
+    /// </summary>
     private static async Task AnnounceAsync(HostedElection set, List<Outcome> visited, CancellationToken timeout)
     {
         Outcome[] waiting = [.. visited.Where(outcome => outcome.HasReruns)];

@@ -92,7 +92,10 @@ internal sealed class DashboardAccess(IServiceProvider services, string pattern,
         else if (showsMessages && !metadata.Any(IsChosenPolicy)) _logger.DashboardShowsMessages(pattern);
     }
 
-    /// <summary>The default policy and the fallback policy usually admit all users of the application.</summary>
+    /// <summary>
+    /// Whether this metadata names a policy or roles. The default policy and the fallback policy usually admit all users of the
+    /// application.
+    /// </summary>
     private bool IsChosenPolicy(object item) => item switch
     {
         IAuthorizationRequirementData => true,
@@ -101,7 +104,9 @@ internal sealed class DashboardAccess(IServiceProvider services, string pattern,
         _ => false,
     };
 
-    /// <summary>For a host without work. It logs the exception of this callback, but would keep running.</summary>
+    /// <summary>
+    /// Runs the check in a host without work, and stops the host if it fails. The host would only log this callback's exception.
+    /// </summary>
     private void CheckOrStop()
     {
         try

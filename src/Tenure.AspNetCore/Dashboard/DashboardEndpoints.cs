@@ -90,7 +90,9 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         return OperatorActions.ApplyAsync(group, verb, request, timeout);
     }
 
-    /// <summary>It needs the right to act, because it reads every job.</summary>
+    /// <summary>
+    /// Responds with the number of failed ticks that would run again. It needs the right to act, because it reads every job.
+    /// </summary>
     private async Task CountFailedTicksAsync(HttpContext http)
     {
         RerunResult count = await RerunAsync(await ReadActionAsync(http), failedUntil: null, http.RequestAborted);
@@ -119,7 +121,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         return await new BulkRerun(_view.Cache.Now, failedUntil).RunAsync(jobs, cancellationToken);
     }
 
-    /// <summary>It needs the right to act, because it reads every job, and may campaign.</summary>
+    /// <summary>Responds with the plan of a repair. It needs the right to act, because it reads every job, and may campaign.</summary>
     private async Task PlanRepairAsync(HttpContext http)
     {
         ActionRequest request = await ReadActionAsync(http);

@@ -47,7 +47,9 @@ internal sealed class FormerJobs(IReadOnlyList<HostedElection> hosted, ReadCache
 
     private static bool IsName(string text) => FencingToken.IsName(text) && text.Length <= JobDefinition.MaxNameLength;
 
-    /// <summary>A user may type a name that the store forbids, or that is not a job's.</summary>
+    /// <summary>
+    /// Whether an error shows that the store has failed. A user may type a name that the store forbids, or that is not a job's.
+    /// </summary>
     private static bool IsOutage(Exception? error) =>
         error is not (null or ArgumentException or LeaderElectionException { IsTransient: false });
 

@@ -36,7 +36,7 @@ internal static class Redaction
 
     public static RepairView Of(RepairView plan) => plan with { Steps = [.. plan.Steps.Select(Of)] };
 
-    /// <summary>The other statuses describe the request itself.</summary>
+    /// <summary>Returns a refusal's message without the backend's details. Only 409 and 503 can have any.</summary>
     public static string Of(RefusalException refusal) => refusal.Status switch
     {
         StatusCodes.Status409Conflict => $"The request was refused, and {Hidden}. The replica's log has the reason of an action.",

@@ -17,7 +17,8 @@ internal static class SameOrigin
     }
 
     /// <summary>
-    /// This needs no token, and so no keys that the replicas share. Other programs send neither header.
+    /// Whether a browser reports that another site has caused the request. This needs no token, and so no keys that the replicas share.
+    /// Other programs send neither header.
     /// </summary>
     private static bool IsCrossOrigin(HttpRequest request)
     {

@@ -61,8 +61,8 @@ internal sealed record Destination(Uri Address, PathString Path, PathString Pref
     }
 
     /// <summary>
-    /// The server has decoded everything but slashes. <see cref="PathString"/> does not encode a percent sign before
-    /// two hexadecimal digits, so the receiver would decode the key <c>%41</c> again, and serve the key <c>A</c>.
+    /// Encodes a path for the receiver. The server has decoded everything but slashes. <see cref="PathString"/> does not encode a percent
+    /// sign before two hexadecimal digits, so the receiver would decode the key <c>%41</c> again, and serve the key <c>A</c>.
     /// </summary>
     private static string Encode(string path)
     {

@@ -130,7 +130,10 @@ internal sealed class Forwarder : IDisposable
         return handler;
     }
 
-    /// <summary>gRPC needs HTTP/2, which cannot be negotiated without TLS.</summary>
+    /// <summary>
+    /// Requires the exact version of HTTP for gRPC, and allows a lower one otherwise. gRPC needs HTTP/2, which cannot be negotiated
+    /// without TLS.
+    /// </summary>
     private HttpVersionPolicy VersionPolicyOf(HttpRequest request)
     {
         bool isGrpc = request.Protocol == HttpProtocol.Http2
@@ -201,9 +204,9 @@ internal sealed class Forwarder : IDisposable
     }
 
     /// <summary>
-    /// If the leader closes the connection without a response, the handler sends the request again, unless it has content
-    /// and does not expect <c>100 Continue</c>. A leader that died while it served the request would then seem never to
-    /// have received it. Only the safe methods may run twice (RFC 9110, 9.2.1).
+    /// Keeps the HTTP handler from repeating an unsafe request. If the leader closes the connection without a response, the handler sends
+    /// the request again, unless it has content and does not expect <c>100 Continue</c>. A leader that died while it served the request
+    /// would then seem never to have received it. Only the safe methods may run twice (RFC 9110, 9.2.1).
     /// </summary>
     private static ValueTask PreventResending(RequestTransformContext context)
     {
@@ -216,8 +219,8 @@ internal sealed class Forwarder : IDisposable
     }
 
     /// <summary>
-    /// The handler reports its own connect timeout as a cancellation with a <see cref="TimeoutException"/> inside. It does not wrap
-    /// the error of a connection that is reset before its first use.
+    /// Whether a request has failed before it had a connection. The handler reports its own connect timeout as a cancellation with a
+    /// <see cref="TimeoutException"/> inside. It does not wrap the error of a connection that is reset before its first use.
     /// </summary>
     public static bool IsConnectFailure(Exception? exception) =>
         exception is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }

@@ -8,7 +8,7 @@ internal sealed class ForwardingMonitor(ElectionHealth health) : IWorkloadMonito
 
     public IEnumerable<string> ProblemKinds => [ElectionProblem.ForwardingFailing];
 
-    /// <summary>The election's own problems include this one.</summary>
+    /// <summary>Reports nothing, because the election's own problems include this one.</summary>
     public WorkloadStatus GetStatus() => new([]);
 
     public void Failed(Uri? address, string reason) => health.Problems.Raise(

@@ -43,7 +43,10 @@ internal sealed class HostStop(IServiceProvider services, IncomingLinks links, I
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Open requests and hung work can delay the handover. New requests wait for it in their senders, which stay.</summary>
+    /// <summary>
+    /// Refuses links as soon as no route admits requests. Open requests and hung work can delay the handover. New requests wait for it in
+    /// their senders, which stay.
+    /// </summary>
     private async Task RefuseLinksEarlyAsync()
     {
         Volatile.Write(ref _began, Stopwatch.GetTimestamp());

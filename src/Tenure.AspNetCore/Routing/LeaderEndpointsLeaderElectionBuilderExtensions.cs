@@ -100,7 +100,7 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
     private static string? AddressProblem(IServiceProvider provider, string election, string method) =>
         provider.Election(election).Options.Address is { Scheme: "http" or "https" } || IsTest(provider) ? null : NoAddress(method);
 
-    /// <summary>A test's host listens on no address.</summary>
+    /// <summary>Whether this is a test's host, which listens on no address.</summary>
     private static bool IsTest(IServiceProvider provider) => provider.GetService<BackendOverride>() is not null;
 
     private static string NoAddress(string method) =>

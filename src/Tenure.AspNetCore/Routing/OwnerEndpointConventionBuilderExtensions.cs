@@ -61,7 +61,10 @@ public static class OwnerEndpointConventionBuilderExtensions
                 : context.WriteProblemAsync(StatusCodes.Status400BadRequest, $"This request needs exactly one key{source}.");
         }).AddTo(endpoints);
 
-    /// <summary>A parameter that the route lacks is the application's mistake. A 400 would blame the client, and log nothing.</summary>
+    /// <summary>
+    /// Returns a route's value, and throws if the route has no such parameter. A parameter that the route lacks is the application's
+    /// mistake. A 400 would blame the client, and log nothing.
+    /// </summary>
     private static string? RouteValue(HttpContext context, string name)
     {
         if (context.Request.RouteValues[name] is { } value) return value.ToString();

@@ -41,7 +41,10 @@ internal sealed class RequestAbort : IDisposable
         _left.Unregister();
     }
 
-    /// <summary>A stream or a WebSocket that ignores the token would go on beside the next owner.</summary>
+    /// <summary>
+    /// Closes the connection of an aborted request once its response has begun. A stream or a WebSocket that ignores the token would go
+    /// on beside the next owner.
+    /// </summary>
     private async Task CloseLaterAsync()
     {
         while (true)

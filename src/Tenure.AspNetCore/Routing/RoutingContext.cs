@@ -56,7 +56,10 @@ internal sealed class RoutingContext
         return true;
     }
 
-    /// <summary>The receiver cannot decide, if it is of an earlier version. It probably has the same ports as this replica.</summary>
+    /// <summary>
+    /// Whether a request may be forwarded without a signature. The receiver cannot decide, if it is of an earlier version. It probably
+    /// has the same ports as this replica.
+    /// </summary>
     public bool MayForwardUnsigned(string scheme)
     {
         if (IsGateway) return true;
@@ -65,7 +68,10 @@ internal sealed class RoutingContext
         return true;
     }
 
-    /// <summary>Without a Content-Length, the receiver would take the rest of a body for all of it.</summary>
+    /// <summary>
+    /// Returns false, and logs why, if middleware has used up the request's body. Without a Content-Length, the receiver would take the
+    /// rest of a body for all of it.
+    /// </summary>
     public bool HasBodyToForward(HttpContext context)
     {
         if (Arrival.Of(context).Body is not { IsUsedUp: true }) return true;

@@ -61,7 +61,10 @@ internal sealed class ServerAddress(IServiceProvider services)
         }
     }
 
-    /// <summary>Kestrel listens on all interfaces for each name except localhost.</summary>
+    /// <summary>
+    /// Returns the host under which other replicas reach a listening address. Kestrel listens on all interfaces for each name except
+    /// localhost.
+    /// </summary>
     private static string ReachableHost(string host)
     {
         if ($".{host}".EndsWith(".localhost", StringComparison.OrdinalIgnoreCase)) return "localhost";
@@ -92,7 +95,10 @@ internal sealed class ServerAddress(IServiceProvider services)
             settings[key]?.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
     }
 
-    /// <summary>An endpoint for gRPC without TLS refuses HTTP/1, so it is used only if there is no other.</summary>
+    /// <summary>
+    /// Returns the URLs in Kestrel's configuration. An endpoint for gRPC without TLS refuses HTTP/1, so it is used only if there is no
+    /// other.
+    /// </summary>
     private static string[] KestrelEndpoints(IConfiguration kestrel)
     {
         IConfigurationSection[] all = [.. kestrel.GetSection("Endpoints").GetChildren()];

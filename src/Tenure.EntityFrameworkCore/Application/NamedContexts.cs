@@ -52,7 +52,9 @@ internal sealed class NamedContexts(HostedApplication application) : Application
             + $"ConfigureElections(election => election.UsePostgres<{found.Context.Name}>()).");
     }
 
-    /// <summary>Each context is checked, and one fence stands for all.</summary>
+    /// <summary>
+    /// Creates the fence of each context, so that each is checked, and returns the default context's, which stands for all.
+    /// </summary>
     public override IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
         _databases.ToDictionary(each => each.Key, each => each.Value.CreateFence(host, fence, options))[DefaultIn(host).Context];
 
@@ -86,7 +88,10 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     private static bool IsOutage(DbException error) =>
         error.IsTransient || error.GetBaseException() is SocketException or IOException or TimeoutException;
 
-    /// <summary>With <c>ConnectionReset=true</c>, Oracle's provider fails when it is asked again whether a database exists.</summary>
+    /// <summary>
+    /// Opens the context's connection to find out whether its database exists. With <c>ConnectionReset=true</c>, Oracle's provider fails
+    /// when it is asked again whether a database exists.
+    /// </summary>
     private static async Task<bool> CanOpenAsync(DbContext context, CancellationToken cancellationToken)
     {
         try
@@ -132,7 +137,10 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         }
     }
 
-    /// <summary>A tenant's work belongs in its own database, if it has one beside the catalog's.</summary>
+    /// <summary>
+    /// Returns the class of the context that a work uses in this scope. A tenant's work belongs in its own database, if it has one beside
+    /// the catalog's.
+    /// </summary>
     private Type ContextIn(IServiceProvider scope)
     {
         DefaultContext shared = DefaultIn(scope);

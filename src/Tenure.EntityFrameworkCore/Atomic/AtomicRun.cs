@@ -72,7 +72,10 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             AtomicTransaction.Of(run)!.Refuse($"leave changes unsaved in a {context} {which}");
     }
 
-    /// <summary>Inside this strategy, a context's own denies that it retries. A pooled context would keep that for its requests.</summary>
+    /// <summary>
+    /// Lets a context buffer its queries as its own execution strategy requires. Inside this strategy, a context's own denies that it
+    /// retries. A pooled context would keep that for its requests.
+    /// </summary>
     public static void RestoreBuffering(DbContext context)
     {
         ExecutionStrategy? outer = Current;

@@ -45,11 +45,17 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
 
     private bool IsFenced(Type context) => contexts.Of(election).Any(context.IsAssignableTo);
 
-    /// <summary>If the constructor has not tied such a context, its registration forwards to one that requests use.</summary>
+    /// <summary>
+    /// Whether the context is of a fenced class and not pooled, so that its constructor ties it to a leadership. If that has not
+    /// happened, its registration forwards to one that requests use.
+    /// </summary>
     private bool IsTiedByConstructor(DbContext context) =>
         context.ContextId.Lease == 0 && contexts.Of(election).Contains(context.GetType());
 
-    /// <summary>The startup cannot check a context that needs a tenant, nor the application's own factory or pool.</summary>
+    /// <summary>
+    /// Checks a context that a work has just received. The startup cannot check a context that needs a tenant, nor the application's own
+    /// factory or pool.
+    /// </summary>
     private DbContext Inspect(DbContext context, WorkScope scope, bool mayBeShared)
     {
         Type type = context.GetType();
@@ -91,7 +97,10 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
             using (scope.Enter()) return Inspect(TryConstruct() ?? await factory.CreateDbContextAsync(cancellationToken));
         }
 
-        /// <summary>A singleton would give the context dependencies from the root container, without the leadership.</summary>
+        /// <summary>
+        /// Creates the context from the work's services if its factory is a plain singleton; otherwise returns null. A singleton would
+        /// give the context dependencies from the root container, without the leadership.
+        /// </summary>
         private TContext? TryConstruct()
         {
             if (!isSingleton || binding.FindWritingDependency(typeof(TContext), scope.Services) is null) return null;

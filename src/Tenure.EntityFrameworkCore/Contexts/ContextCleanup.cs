@@ -33,7 +33,10 @@ internal sealed class ContextCleanup(IDbContextTransactionManager transactions)
 
     public ValueTask DisposeAsync() => new(ResetStateAsync());
 
-    /// <summary>The connection may be the application's own, which stays open.</summary>
+    /// <summary>
+    /// Ends a use of the context, and returns the call that removes its session's marks, if it needs one. The connection may be the
+    /// application's own, which stays open.
+    /// </summary>
     private Func<Task>? End()
     {
         State?.Participant?.Leave();

@@ -29,13 +29,13 @@ internal static class EntityFrameworkInternals
         Services is not null && Options?.FieldType == typeof(DbContextOptions) && Disposed?.FieldType == typeof(bool)
         && Connection?.FieldType == typeof(DbConnection);
 
-    /// <summary>EF Core has no public event for a context that is constructed.</summary>
+    /// <summary>Reports each new context to <see cref="ContextOwnership"/>. EF Core has no public event for that.</summary>
     public static void TrackConstruction(DbContextOptionsBuilder options) =>
         options.ReplaceService<IDbSetInitializer, SetInitializer>();
 
     /// <summary>
-    /// Nor has it one for a context that is rented. This works in any order, because EF Core adds its own pool only if
-    /// there is none. Without pooling, nobody resolves it.
+    /// Replaces the pool with one that reports each rented context, for which EF Core has no public event. This works in any order,
+    /// because EF Core adds its own pool only if there is none. Without pooling, nobody resolves it.
     /// </summary>
     public static void TrackPool<TContext>(IServiceCollection services)
         where TContext : DbContext =>
@@ -53,13 +53,22 @@ internal static class EntityFrameworkInternals
     public static bool IsPlainFactory<TContext>(IDbContextFactory<TContext> factory)
         where TContext : DbContext => factory.GetType() == typeof(DbContextFactory<TContext>);
 
-    /// <summary>The public way would dispose of the former connection, and forget its connection string or data source.</summary>
+    /// <summary>
+    /// Gives a context another connection. The public way would dispose of the former connection, and forget its connection string or
+    /// data source.
+    /// </summary>
     public static void ReplaceConnection(IRelationalConnection of, DbConnection connection) => Connection!.SetValue(of, connection);
 
-    /// <summary>The public way would create one, also for a context that has been disposed of.</summary>
+    /// <summary>
+    /// Returns a context's connection, or null if it has none. The public way would create one, also for a context that has been disposed
+    /// of.
+    /// </summary>
     public static DbConnection? FindConnection(IRelationalConnection of) => (DbConnection?)Connection!.GetValue(of);
 
-    /// <summary>EF Core copies this from the execution strategy only once, at a context's first use.</summary>
+    /// <summary>
+    /// Sets whether the context buffers the results of its queries. EF Core copies this from the execution strategy only once, at a
+    /// context's first use.
+    /// </summary>
     public static void SetBuffering(DbContext context, bool buffers)
     {
         Set(context.GetService<CompiledQueryCacheKeyGeneratorDependencies>());
@@ -76,10 +85,14 @@ internal static class EntityFrameworkInternals
 
     public static bool IsDisposed(RelationalTransaction transaction) => (bool)Disposed!.GetValue(transaction)!;
 
-    /// <summary>No interceptor sees every end of SaveChanges, so a flag of our own could be stale.</summary>
+    /// <summary>
+    /// Whether the context is inside SaveChanges. No interceptor sees every end of SaveChanges, so a flag of our own could be stale.
+    /// </summary>
     public static bool IsSaving(DbContext context) => context.GetService<IStateManager>().SavingChanges;
 
-    /// <summary>The public way would detect changes, and configure an unused context before it has its tenant.</summary>
+    /// <summary>
+    /// Counts the tracked entities. The public way would detect changes, and configure an unused context before it has its tenant.
+    /// </summary>
     public static int CountTracked(DbContext context) =>
         Services!.GetValue(context) is null ? 0 : context.GetService<IStateManager>().Count;
 

@@ -24,11 +24,17 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
     /// <summary>Whether a registration may have created Tenure's tables before the application has created its own.</summary>
     public bool AddsRows => _registrations.SelectMany(each => each).Any(each => each.Fence(host).AddsRows);
 
-    /// <summary>A context's options are built before its database is known.</summary>
+    /// <summary>
+    /// Whether any registration may fence this class. That is a guess, because a context's options are built before its database is
+    /// known.
+    /// </summary>
     public bool MayFence(Type context) =>
         _registrations.SelectMany(each => each).Any(each => each.CoversDatabase || each.Context == context);
 
-    /// <summary>The first call may create each context of the host, and check its model.</summary>
+    /// <summary>
+    /// Returns the classes of the contexts that an election fences. The first call may create each context of the host, and check its
+    /// model.
+    /// </summary>
     public IEnumerable<Type> Of(string election) => FencesOf(election).Keys;
 
     public SqlFence? FenceOf(string election, Type context) =>
@@ -64,7 +70,10 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
         return fences;
     }
 
-    /// <summary>A context that reaches the database under another name is missed, and its first write is reported.</summary>
+    /// <summary>
+    /// Gives the named context's fence to the other contexts of its database. A context that reaches the database under another name is
+    /// missed, and its first write is reported.
+    /// </summary>
     private async Task AddNeighborsAsync(FenceRegistration named, Dictionary<Type, SqlFence> fences)
     {
         ContextWait.UntilCreatable(host, named.Context);

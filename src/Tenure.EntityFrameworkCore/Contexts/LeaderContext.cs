@@ -112,7 +112,9 @@ internal sealed partial class LeaderContext(
         await fence.CheckAndWatchAsync(transaction.GetDbTransaction(), Token, IsHeld, cancellationToken);
     }
 
-    /// <summary>A scope has no event for its start, so each write is checked.</summary>
+    /// <summary>
+    /// Checks the token before a write in a <c>TransactionScope</c>. A scope has no event for its start, so each write is checked.
+    /// </summary>
     public async Task CheckEnlistedAsync(DbCommand command, CancellationToken cancellationToken)
     {
         OnMarking();
@@ -176,7 +178,10 @@ internal sealed partial class LeaderContext(
         return new(message);
     }
 
-    /// <summary>A singleton may have kept a context or a loop from an earlier leadership, on which the present work now relies.</summary>
+    /// <summary>
+    /// Reports to the present leadership that this context belongs to an earlier one. A singleton may have kept a context or a loop from
+    /// an earlier leadership, on which the present work now relies.
+    /// </summary>
     private void ReportLeftover()
     {
         Leadership? present = caller?.Left > TimeSpan.Zero ? caller : WorkServices.Of(Token)?.Candidate.Health.Leadership;
@@ -187,7 +192,10 @@ internal sealed partial class LeaderContext(
             isTransient: present != caller);
     }
 
-    /// <summary>After a lost transaction, the fence checks each reopening. That must end when a pool hands the context on.</summary>
+    /// <summary>
+    /// Whether the context still belongs to this leadership. After a lost transaction, the fence checks each reopening. That must end
+    /// when a pool hands the context on.
+    /// </summary>
     private bool IsHeld() => ContextState.Find(context)?.Owner == leadership;
 
     private InvalidOperationException TransactionEnded() => Refuse(

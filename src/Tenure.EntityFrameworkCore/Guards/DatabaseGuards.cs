@@ -77,7 +77,10 @@ internal static class DatabaseGuards
         }
     }
 
-    /// <summary>A writer that this host does not run may belong to another service.</summary>
+    /// <summary>
+    /// Returns advice if this host's configuration keeps a guard's writer from writing; otherwise null. A writer that this host does not
+    /// run may belong to another service.
+    /// </summary>
     private static string? FindFix(string writer, SqlFence fence, IServiceProvider host)
     {
         Registration? election = Registry.Of(host).Find(writer);

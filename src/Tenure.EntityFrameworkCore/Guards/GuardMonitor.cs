@@ -80,7 +80,10 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
         return new([new ElectionProblem(ElectionProblem.GuardMissing, problems[0] + others)]);
     }
 
-    /// <summary>A host without guards gets no timer. The loop must not inherit the leadership of a work.</summary>
+    /// <summary>
+    /// Starts the periodic checks at the first call. A host without guards gets no timer. The loop must not inherit the leadership of a
+    /// work.
+    /// </summary>
     private void Start()
     {
         if (Interlocked.Exchange(ref _isStarted, true)) return;
@@ -136,7 +139,7 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
         }
     }
 
-    /// <summary>A database that is down keeps its last result.</summary>
+    /// <summary>Runs one check with a timeout, and logs its failure. A database that is down keeps its last result.</summary>
     private async Task TryAsync(Func<CancellationToken, Task> check, CancellationToken stopping)
     {
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(stopping);

@@ -40,7 +40,10 @@ internal sealed class GuardedMigration(
         return [.. CheckOfRights(), .. mayLoseGuards ? WithRestores(commands, checkpoints) : commands];
     }
 
-    /// <summary>A column that becomes required gets its default value by an update.</summary>
+    /// <summary>
+    /// Whether an operation may change rows, which a guard would refuse. A column that becomes required gets its default value by an
+    /// update.
+    /// </summary>
     private static bool MayWriteRows(MigrationOperation operation) => operation
         is InsertDataOperation or UpdateDataOperation or DeleteDataOperation or SqlOperation or AlterColumnOperation;
 
@@ -54,7 +57,10 @@ internal sealed class GuardedMigration(
         select Guards.ReleaseColumns(InSql(table)),
         command.TransactionSuppressed);
 
-    /// <summary>A bypass belongs to a transaction, and each command that suppresses the transaction ends one.</summary>
+    /// <summary>
+    /// Adds the commands that switch the guards' bypass on and off. A bypass belongs to a transaction, and each command that suppresses
+    /// the transaction ends one.
+    /// </summary>
     private IEnumerable<MigrationCommand> WithBypass(List<MigrationCommand> commands)
     {
         bool isBypassing = false;
@@ -85,7 +91,10 @@ internal sealed class GuardedMigration(
             return all.ElementAtOrDefault(index + 1) is { } next && (next.TransactionSuppressed || HasCommit(next));
         });
 
-    /// <summary>Old guards go first only in a single transaction. Otherwise they stay until the end.</summary>
+    /// <summary>
+    /// Adds the commands that drop old guards and create new ones. Old guards go first only in a single transaction. Otherwise they stay
+    /// until the end.
+    /// </summary>
     private void AddGuardChanges(List<MigrationCommand> commands)
     {
         bool isAtomic = !_database.CommitsEachSchemaChange
@@ -145,7 +154,9 @@ internal sealed class GuardedMigration(
         return createsGuards || changes.Removed.Count > 0 ? Commands([Guards.RequireRightsInScript(createsGuards, IsIdempotent)]) : [];
     }
 
-    /// <summary>A script that cannot check a guard creates it again if raw SQL may have removed it.</summary>
+    /// <summary>
+    /// Adds the commands that restore missing guards. A script that cannot check a guard creates it again if raw SQL may have removed it.
+    /// </summary>
     private IEnumerable<MigrationCommand> WithRestores(
         List<MigrationCommand> commands, HashSet<MigrationCommand> checkpoints)
     {

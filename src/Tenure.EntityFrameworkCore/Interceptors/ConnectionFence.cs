@@ -92,7 +92,9 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     private static Func<Task>? FindUnmark(DbConnection connection, ConnectionEventData eventData) =>
         ContextState.Find(eventData.Context)?.MarkedBy?.FindUnmark(connection, willClose: true);
 
-    /// <summary>EF Core would neither close the connection, nor open it again.</summary>
+    /// <summary>
+    /// Raises the fence on a new connection, and closes the connection if that fails. EF Core would neither close it, nor open it again.
+    /// </summary>
     private static async Task RaiseOrCloseAsync(LeaderContext leader, DbConnection connection, CancellationToken cancellationToken)
     {
         try
@@ -144,14 +146,17 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         }
     }
 
-    /// <summary>A transaction that the previous user of a pooled context has lost does not concern the next one.</summary>
+    /// <summary>
+    /// Whether a pooled context was rented again since the last call. A transaction that the previous user of a pooled context has lost
+    /// does not concern the next one.
+    /// </summary>
     private bool HasNewUser(DbContext context)
     {
         int lease = context.ContextId.Lease;
         return lease > 0 && Interlocked.Exchange(ref _leases.GetOrCreateValue(context).Value, lease) != lease;
     }
 
-    /// <summary>A connection can outlive its context.</summary>
+    /// <summary>Returns the context's fencing, or null if the context has been disposed of. A connection can outlive its context.</summary>
     private LeaderContext? FindUnlessDisposed(DbContext context)
     {
         try

@@ -41,8 +41,8 @@ internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterce
     }
 
     /// <summary>
-    /// SqlClient and MySqlConnector may throw when the transaction of a lost connection is disposed of. EF Core then keeps
-    /// it as the current one, and later writes would fail.
+    /// Makes the context drop a transaction that has been disposed of. SqlClient and MySqlConnector may throw when the transaction of a
+    /// lost connection is disposed of. EF Core then keeps it as the current one, and later writes would fail.
     /// </summary>
     public static void ForgetDisposedTransaction(DbContext context)
     {
@@ -62,7 +62,10 @@ internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterce
         return ContextState.TakeCommandTransaction(eventData.Context);
     }
 
-    /// <summary>The application still gets the driver's exception, so the fix is in the log and in the health check.</summary>
+    /// <summary>
+    /// Reports a command's error if a guard or the fence's transaction has caused it. The application still gets the driver's exception,
+    /// so the fix is in the log and in the health check.
+    /// </summary>
     private static void ReportIfDueToFence(LeaderContext leader, CommandEventData eventData, DbException error)
     {
         GuardRefusals.Report(leader.Token, error);

@@ -92,8 +92,9 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
         ConnectionToClose(eventData.Context)?.CloseAsync() ?? Task.CompletedTask;
 
     /// <summary>
-    /// After the work of a fenced transaction has rolled it back, Dapper would continue in autocommit mode. A closed
-    /// connection cannot be reopened until the work returns. But closing would delete a SQLite database in memory.
+    /// Returns the connection to close after a rollback, or null. After the work of a fenced transaction has rolled it back, Dapper would
+    /// continue in autocommit mode. A closed connection cannot be reopened until the work returns. But closing would delete a SQLite
+    /// database in memory.
     /// </summary>
     private static DbConnection? ConnectionToClose(DbContext? context)
     {

@@ -42,7 +42,10 @@ internal static partial class Writes
     public static bool IsRaw(CommandEventData eventData) =>
         eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery;
 
-    /// <summary>The commands of <c>CanConnect</c> and <c>GetPendingMigrations</c> have the same source as a migration's own.</summary>
+    /// <summary>
+    /// Whether a migration's command only reads. The commands of <c>CanConnect</c> and <c>GetPendingMigrations</c> have the same source
+    /// as a migration's own.
+    /// </summary>
     private static bool InspectsDatabase(string text, CommandEventData eventData) =>
         eventData.CommandSource == CommandSource.Migrations && (eventData.ExecuteMethod == DbCommandMethod.ExecuteNonQuery
             ? ConnectionTest().IsMatch(text)

@@ -95,7 +95,10 @@ internal sealed class ObjectGraph
         return ([.. fields], level is not null && level.GetInterfaces().Any(IsCollection));
     }
 
-    /// <summary>The fields of the platform's classes and of proxies hold services, caches and counters of changes.</summary>
+    /// <summary>
+    /// Whether the comparison reads a type's fields. The fields of the platform's classes and of proxies hold services, caches and
+    /// counters of changes.
+    /// </summary>
     private static bool HasDataFields(Type type)
     {
         if (type.IsValueType || type.IsAssignableTo(typeof(ITuple))) return true;
@@ -105,7 +108,7 @@ internal sealed class ObjectGraph
         return !isPlatform && !type.IsArray;
     }
 
-    /// <summary>Enumerating any other sequence could run a query.</summary>
+    /// <summary>Whether an interface is that of a collection. Enumerating any other sequence could run a query.</summary>
     private static bool IsCollection(Type contract) => contract == typeof(ICollection)
         || (contract.IsGenericType && contract.GetGenericTypeDefinition() == typeof(IReadOnlyCollection<>));
 }

@@ -113,7 +113,10 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
         if (reason is not null) throw new UnsafeRetryException(reason);
     }
 
-    /// <summary>The failed attempt may have changed a context without sending a command.</summary>
+    /// <summary>
+    /// Notes another context of the run, and doubts the retry if that context has state after a failure. The failed attempt may have
+    /// changed a context without sending a command.
+    /// </summary>
     private void Notice(DbContext other)
     {
         bool isNew = other != context && _nearby.Add(other, other.ContextId);

@@ -54,7 +54,10 @@ internal sealed class BegunTransaction(DbContext context, Guid id, DbTransaction
         return () => leader.Fence.RestartAsync(transaction, leader.Token, level, earlier);
     }
 
-    /// <summary>An interceptor that has sent nothing through the context may have used the driver, and a restart would undo that.</summary>
+    /// <summary>
+    /// Whether the transaction may have settings that we have not seen. An interceptor that has sent nothing through the context may have
+    /// used the driver, and a restart would undo that.
+    /// </summary>
     private bool MayHaveHiddenSettings() => _settingsOfInterceptors == 0
         && ContextFences.IsIntercepted<IDbTransactionInterceptor>(context, nameof(IDbTransactionInterceptor.TransactionStarted));
 }

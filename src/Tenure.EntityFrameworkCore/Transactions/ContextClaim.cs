@@ -77,7 +77,10 @@ internal sealed class ContextClaim(DbContext owner, string tickId, Guid transact
         });
     }
 
-    /// <summary>A retry keeps the failed attempt's entities, and an outbox in the same scope keeps its messages.</summary>
+    /// <summary>
+    /// Returns the error for a use of the context after the claim's transaction was lost. A retry keeps the failed attempt's entities,
+    /// and an outbox in the same scope keeps its messages.
+    /// </summary>
     public InvalidOperationException HasFailed() => new(
         $"{owner.GetType().Name} has claimed the tick {tickId} in a transaction that has lost its connection or was rolled "
         + "back, and its scope may still hold that attempt's changes. Let the run fail, so that the job's Attempts repeat "

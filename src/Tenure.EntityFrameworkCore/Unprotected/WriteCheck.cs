@@ -84,7 +84,10 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
             ? throw AtomicTransaction.Of(state.Effect ?? TickAttempt.Current)!.Refuse("change the schema with a migration")
             : null;
 
-    /// <summary>Strict fencing allows such a read too, because it may concern other rows.</summary>
+    /// <summary>
+    /// Warns once of a read that misses the writes of the work's transaction. Strict fencing allows such a read too, because it may
+    /// concern other rows.
+    /// </summary>
     private static void WarnOfRead(FencingToken token, string work, string context)
     {
         if (WorkServices.Of(token) is { } host && host.Unprotected.IsFirst((typeof(UncommittedWrites), work, context)))
@@ -110,7 +113,10 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         throw refusal;
     }
 
-    /// <summary>The fence takes a doubtful command for a write, but a read must be neither reported nor refused.</summary>
+    /// <summary>
+    /// Whether the command writes, by its text or by a function that it calls. The fence takes a doubtful command for a write, but a read
+    /// must be neither reported nor refused.
+    /// </summary>
     private async Task<bool> WritesAsync(CancellationToken cancellationToken)
     {
         // A range of keys is meant to outlast a rollback.

@@ -57,7 +57,10 @@ internal sealed class GroupObserver(LeaderElection election, PartitionGroup grou
         }
     }
 
-    /// <summary>Earlier versions needed only the group's record, whose reads also report an outage.</summary>
+    /// <summary>
+    /// Logs that a read was refused, but not an outage. Earlier versions needed only the group's record, whose reads also report an
+    /// outage.
+    /// </summary>
     private void ReportRefusal(string subject, Exception failure)
     {
         if (!IsOutage(failure)) _journal.ReadRefused(subject, failure);

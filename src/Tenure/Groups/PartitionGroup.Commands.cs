@@ -106,7 +106,10 @@ public sealed partial class PartitionGroup
 
     private GroupRefusedException Refuse(string problem) => new(Name, problem);
 
-    /// <summary>A wrong clock stops no change, but must not move the record's version, and so the tokens, into the future.</summary>
+    /// <summary>
+    /// Checks the clock, and returns the one that dates a change of the record. A wrong clock stops no change, but must not move the
+    /// record's version, and so the tokens, into the future.
+    /// </summary>
     private async Task<TimeProvider> CheckClockAsync(CancellationToken cancellationToken)
     {
         if (_election is not LeaderElection candidate) return _time;

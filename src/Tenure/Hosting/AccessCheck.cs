@@ -65,7 +65,10 @@ internal static class AccessCheck
         }
     }
 
-    /// <summary>Other requests have succeeded since the outage, so the login may have been changed under a working host.</summary>
+    /// <summary>
+    /// Logs a refused request, and reports it in the health check without stopping the host. Other requests have succeeded since the
+    /// outage, so the login may have been changed under a working host.
+    /// </summary>
     private static void ReportLateRefusal(LeaderElection election, LeaderElectionException refusal)
     {
         election.Context.Failures.For(refusal).CampaignFailed(election.Name, refusal.Message);

@@ -17,7 +17,10 @@ internal static class HostCandidates
     public static string[] ElectionNames(this IServiceCollection services) =>
         [.. services.Where(service => service.ServiceType == typeof(ILeaderElection)).Select(each => each.ServiceKey).OfType<string>()];
 
-    /// <summary>Test hosts often have the environment Development too, but must behave as production does.</summary>
+    /// <summary>
+    /// Whether the host runs in Development, and not in a test. Test hosts often have the environment Development too, but must behave as
+    /// production does.
+    /// </summary>
     public static bool IsDevelopment(this IServiceProvider services) =>
         services.GetService<IHostEnvironment>()?.IsDevelopment() == true && services.GetService<BackendOverride>() is null;
 

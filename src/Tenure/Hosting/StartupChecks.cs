@@ -13,7 +13,10 @@ internal static class StartupChecks
     private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MigrationPollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Without a backend, each machine would have a leader, and their tokens would compete at one fence.</summary>
+    /// <summary>
+    /// Throws if an election has a fence but no backend. Without a backend, each machine would have a leader, and their tokens would
+    /// compete at one fence.
+    /// </summary>
     /// <exception cref="BrokenOptionsException">The election has a fence and names no service.</exception>
     public static void CheckBackend(HostedElection hosted)
     {
@@ -69,7 +72,10 @@ internal static class StartupChecks
             backend.LiftTokens(token.Scope, token.Number);
     }
 
-    /// <summary>The host does not wait for a <see cref="BackgroundService"/>, which may be the migration that creates the fence.</summary>
+    /// <summary>
+    /// Reads a fence's status, and waits for a missing fence while a service runs that may create it. The host does not wait for a
+    /// <see cref="BackgroundService"/>, which may be the migration that creates the fence.
+    /// </summary>
     private static async Task<FenceStatus?> WaitForStatusAsync(HostedElection hosted, IFence fence, CancellationToken cancellationToken)
     {
         long began = Stopwatch.GetTimestamp();

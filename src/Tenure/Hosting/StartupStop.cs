@@ -22,8 +22,9 @@ internal static class StartupStop
     }
 
     /// <summary>
-    /// Only an exception keeps the application from going on, but the runtime aborts a process that does not catch it. A process
-    /// that does catch it would end with exit code 0, and a job that was stopped in its migration would look successful.
+    /// Makes a process that was stopped during a step exit with an error. Only an exception keeps the application from going on, but the
+    /// runtime aborts a process that does not catch it. A process that does catch it would end with exit code 0, and a job that was
+    /// stopped in its migration would look successful.
     /// </summary>
     public static void PrepareExit(OperationCanceledException stop)
     {

@@ -58,7 +58,10 @@ internal sealed class LeaderPolicy(LeaderElection election, Leadership leadershi
 
     void IDrainPolicy.OnOverdue() => election.Context.Log.WorkStillRuns(election.Name, TokenNumber, _grace);
 
-    /// <summary>The work is not at fault: a newer leader has written. This process may not know of its loss yet.</summary>
+    /// <summary>
+    /// Logs that a fence has refused the work, and reports a problem if this process still leads. The work is not at fault: a newer
+    /// leader has written. This process may not know of its loss yet.
+    /// </summary>
     private void ReportRefusal(FenceRefusedException refusal)
     {
         election.Journal.ListRefusal(refusal);

@@ -94,7 +94,10 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
         };
     }
 
-    /// <summary>In this order, a repair that stops halfway has forgotten no early tick, and no tick starts before it can commit.</summary>
+    /// <summary>
+    /// Takes back the ticks of the future: it stores them, rewinds the positions, and then resets the cursor. In this order, a repair
+    /// that stops halfway has forgotten no early tick, and no tick starts before it can commit.
+    /// </summary>
     private async Task RewindAsync(Difference.TickAhead ahead, CancellationToken cancellationToken)
     {
         List<long> commits = await ReadCommitsAsync(ahead.Databases, cancellationToken);

@@ -132,7 +132,10 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
         Log(before, found);
     }
 
-    /// <summary>Each job reports the same restore when it is next read, so the comparisons keep a distance.</summary>
+    /// <summary>
+    /// Starts the comparisons again after the store has lost data. Each job reports the same restore when it is next read, so the
+    /// comparisons keep a distance.
+    /// </summary>
     private void RestartAfterLoss()
     {
         int losses = StoreLosses.Of(Context).Count;

@@ -24,7 +24,10 @@ internal sealed record ReplicaEntry(ReplicaReport Report, DateTimeOffset AliveAt
 
     public ReplicaEntry WithRequest(DateTimeOffset now) => this with { RequestedAt = RequestedAt ?? now };
 
-    /// <summary>A time that a wrong clock has put into the future must not keep a dead replica alive.</summary>
+    /// <summary>
+    /// Whether a time differs from the present by more than the limit, in either direction. A time that a wrong clock has put into the
+    /// future must not keep a dead replica alive.
+    /// </summary>
     private static bool IsOlder(DateTimeOffset? time, TimeSpan limit, DateTimeOffset now) => (now - time)?.Duration() > limit;
 }
 

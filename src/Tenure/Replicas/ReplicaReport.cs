@@ -40,7 +40,7 @@ internal sealed record ReplicaReport(
         && Refused.SequenceEqual(other.Refused)
         && FailedJobs.SequenceEqual(other.FailedJobs);
 
-    /// <summary>The serializer does not check the elements of arrays.</summary>
+    /// <summary>Whether the report has a name, and no null in its lists. The serializer does not check the elements of arrays.</summary>
     public bool IsValid()
     {
         object?[] items = [.. Names, .. Problems, .. Leaderships, .. Refused, .. FailedJobs];

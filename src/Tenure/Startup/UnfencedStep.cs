@@ -31,7 +31,10 @@ internal class UnfencedStep(
         }
     });
 
-    /// <summary>The singletons and loops that a step creates outlive it, so they must not inherit its leadership.</summary>
+    /// <summary>
+    /// Runs the step in a scope of the host, outside any leadership. The singletons and loops that a step creates outlive it, so they
+    /// must not inherit its leadership.
+    /// </summary>
     private async Task RunAsWithoutTenureAsync(IServiceProvider host, CancellationToken lost)
     {
         using IDisposable outside = Leadership.Leave();

@@ -50,7 +50,10 @@ internal sealed class ForwardedBody : IDisposable
         for (int index = 0; index < Headers.Length; index++) _request.Headers[Headers[index]] = _headers[index];
     }
 
-    /// <summary>The receiver's middleware translates the call, so this replica's must not encode the response again.</summary>
+    /// <summary>
+    /// Restores a gRPC-Web call to the form in which it has arrived. The receiver's middleware translates the call, so this replica's
+    /// must not encode the response again.
+    /// </summary>
     private void UndoGrpcWeb(Arrival arrival)
     {
         _request.Headers.ContentType = arrival.Header(HeaderNames.ContentType);

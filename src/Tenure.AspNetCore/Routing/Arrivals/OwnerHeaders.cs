@@ -39,7 +39,10 @@ internal sealed class OwnerHeaders
         _response.OnStarting(() => HideAsync(names));
     }
 
-    /// <summary>A callback of the middleware that uses <c>Headers.Add</c> throws if its header exists.</summary>
+    /// <summary>
+    /// Removes these headers from the response, and keeps their values. A callback of the middleware that uses <c>Headers.Add</c> throws
+    /// if its header exists.
+    /// </summary>
     private Task HideAsync(HashSet<string> names)
     {
         IHeaderDictionary headers = _response!.Headers;

@@ -32,7 +32,9 @@ internal sealed class OutgoingLinks : IDisposable
         _failures = failures;
     }
 
-    /// <summary>The caller must leave <see cref="Link.Requests"/>.</summary>
+    /// <summary>
+    /// Returns the link to a receiver, opens it if there is none, and enters it. The caller must leave <see cref="Link.Requests"/>.
+    /// </summary>
     /// <param name="receiver">Where the request goes.</param>
     /// <param name="host">The request's <c>Host</c> header, which the receiver's certificate must match.</param>
     public Link Enter(Receiver receiver, string? host)
@@ -116,7 +118,10 @@ internal sealed class OutgoingLinks : IDisposable
         }
     }
 
-    /// <summary>It has a request of its own, because a proxy may buffer the link's response, or respond to OPTIONS itself.</summary>
+    /// <summary>
+    /// Introduces this replica to a link's receiver. That takes a request of its own, because a proxy may buffer the link's response, or
+    /// respond to OPTIONS itself.
+    /// </summary>
     private async Task IntroduceAsync(Link link, Receiver receiver, string? host)
     {
         try
@@ -144,7 +149,9 @@ internal sealed class OutgoingLinks : IDisposable
         if (!_disposed.Task.IsCompleted) _failures.For(reason).LinkFailed(receiver.Address, reason);
     }
 
-    /// <summary>An earlier version passes the request to the application, so it has a safe method.</summary>
+    /// <summary>
+    /// Sends the request that opens a link. It has a safe method, because an earlier version passes it to the application.
+    /// </summary>
     private async Task<HttpResponseMessage> OpenAsync(Receiver receiver, string? host, CancellationToken lifetime)
     {
         try

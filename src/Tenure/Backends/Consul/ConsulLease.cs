@@ -22,7 +22,10 @@ internal sealed class ConsulLease(ElectionKey key, ConsulSessions sessions, stri
         return locked.ModifyIndex + _offset;
     }
 
-    /// <summary>A free key may be in its lock-delay, whose end Consul does not report. So the session stays.</summary>
+    /// <summary>
+    /// Destroys this candidate's session while another candidate holds the key. A free key may be in its lock-delay, whose end Consul
+    /// does not report, so the session stays then.
+    /// </summary>
     public async Task WaitAsStandbyAsync(KeySnapshot snapshot, CancellationToken cancellationToken)
     {
         if (_session is not { } session || snapshot.IsFree || IsHeldIn(snapshot)) return;

@@ -207,7 +207,8 @@ internal sealed class EtcdClient : IDisposable
     }
 
     /// <summary>
-    /// A renewal shows only whether the current member lags. So watches must not stay at a member that the calls have left.
+    /// Ends the watches at all members but the current one. A renewal shows only whether the current member lags. So watches must not
+    /// stay at a member that the calls have left.
     /// </summary>
     private void EndWatchesElsewhere()
     {

@@ -66,7 +66,10 @@ internal sealed class EtcdElectionSession(ElectionContext context, EtcdClient cl
 
     public Task ReleaseAsync(CancellationToken cancellationToken) => share.LeaveAsync(cancellationToken);
 
-    /// <summary>A debugged standby holds up the queue just as a debugged leader does.</summary>
+    /// <summary>
+    /// Deletes a debugged candidate's key if that is abandoned, and otherwise pauses. A debugged standby holds up the queue just as a
+    /// debugged leader does.
+    /// </summary>
     private async Task EvictOrPauseAsync(KeyValue debugged, CancellationToken cancellationToken)
     {
         LeaseTimeToLiveResponse lease = await client.LeaseTimeToLiveAsync(new() { ID = debugged.Lease }, cancellationToken);

@@ -67,7 +67,7 @@ public sealed class InMemoryElections(TimeProvider? timeProvider = null)
         }
     }
 
-    /// <summary>The number of the election's candidates, including the leader.</summary>
+    /// <summary>Returns the number of the election's candidates, including the leader.</summary>
     public int CountCandidates(string election) => Of(election).Count;
 
     internal TimeProvider Time => timeProvider ?? MachineTime.Instance;

@@ -134,7 +134,10 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
         (_adapter as IDisposable)?.Dispose();
     }
 
-    /// <summary>With a token from next year, the fences would refuse all others after the store's next loss of data.</summary>
+    /// <summary>
+    /// Compares this machine's date with the backend's, unless they are known to agree. With a token from next year, the fences would
+    /// refuse all others after the store's next loss of data.
+    /// </summary>
     private async Task CheckDateAsync(CancellationToken cancellationToken)
     {
         if (Server is not { } server || !CheckedTime.AppliesTo(_context) || _checks.HasNoClock) return;

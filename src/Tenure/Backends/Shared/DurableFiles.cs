@@ -58,7 +58,10 @@ internal sealed partial class DurableFiles : IFenceFiles
 
     public byte[] Read(string path) => FileInUse.Retry(path, () => File.ReadAllBytes(path));
 
-    /// <summary>A symbolic link has a length of its own, but an append goes to its target.</summary>
+    /// <summary>
+    /// Returns a file's length, or that of its link's target; 0 if it does not exist. A symbolic link has a length of its own, but an
+    /// append goes to its target.
+    /// </summary>
     public long Length(string path) => new FileInfo(path) is { Exists: true } named
         && (named.ResolveLinkTarget(returnFinalTarget: true) ?? named) is FileInfo { Exists: true } file ? file.Length : 0;
 

@@ -16,7 +16,10 @@ internal static partial class DebugLease
     /// <summary>No service announces that such a lease is abandoned.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Only the debugged processes of one machine wait for each other's breakpoints.</summary>
+    /// <summary>
+    /// Whether the holder is a debugged process whose lease the reader may end. Only the debugged processes of one machine wait for each
+    /// other's breakpoints.
+    /// </summary>
     /// <param name="holder">The lease's holder.</param>
     /// <param name="remaining">The rest of the lease, with its extension.</param>
     /// <param name="reader">The options of the candidate that would take it.</param>

@@ -180,7 +180,10 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
 
     private TimeSpan RecursWithin(TimeSpan ran) => QuietPeriod + (ran * 2).AtMost(MaxRunAllowance);
 
-    /// <summary>A campaign that keeps failing does so at least once in its longest retry delay, unless it was given up.</summary>
+    /// <summary>
+    /// Whether the last failed request is fatal or recent. A campaign that keeps failing does so at least once in its longest retry
+    /// delay, unless it was given up.
+    /// </summary>
     private bool AreRequestsFailing()
     {
         if (_requestFailedAt is null) return false;
@@ -196,7 +199,10 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
         _ => Problems.Find(kind),
     };
 
-    /// <summary>One name of a group can hang for good, which must not hide the later failures of others.</summary>
+    /// <summary>
+    /// Returns one problem for hung and failed work together, or null. One name of a group can hang for good, which must not hide the
+    /// later failures of others.
+    /// </summary>
     private ElectionProblem? FindFailingWork()
     {
         ElectionProblem? hung = _hungWork;

@@ -60,7 +60,10 @@ internal sealed class FailureLog(string source, ILogger logger, TimeProvider tim
         return true;
     }
 
-    /// <summary>A message that differs only in a duration or a port gives no new reason.</summary>
+    /// <summary>
+    /// Whether this log has not had the failure recently, and notes it if so. A message that differs only in a duration or a port gives
+    /// no new reason.
+    /// </summary>
     private bool IsNewHere(Failure failure)
     {
         lock (_known)
@@ -73,7 +76,10 @@ internal sealed class FailureLog(string source, ILogger logger, TimeProvider tim
         }
     }
 
-    /// <summary>Here the whole reason counts, because another address may be another service.</summary>
+    /// <summary>
+    /// Whether no other source has recently sent the failure to this logger. Here the whole reason counts, because another address may be
+    /// another service.
+    /// </summary>
     private bool IsNewIn(ILogger target, Failure failure)
     {
         List<Failure> recent = RecentByLogger.GetOrCreateValue(target);

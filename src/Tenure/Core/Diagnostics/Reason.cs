@@ -15,10 +15,16 @@ internal static class Reason
     /// </summary>
     private static readonly string[] NoTls = ["Received an unexpected EOF or 0 bytes", "Cannot determine the frame size"];
 
-    /// <summary><c>HttpClient</c> does not wrap the socket's error if a server resets a connection that it has just accepted.</summary>
+    /// <summary>
+    /// Whether an exception is the failure of an HTTP request. <c>HttpClient</c> does not wrap the socket's error if a server resets a
+    /// connection that it has just accepted.
+    /// </summary>
     public static bool IsHttpFailure(Exception failed) => failed is HttpRequestException or SocketException;
 
-    /// <summary>Another exception's message may hold a secret, so only the log has it. A busy fence's says why a takeover waits.</summary>
+    /// <summary>
+    /// Describes an exception for the health check by its type, because its message may hold a secret. A busy fence's message is
+    /// included, because it says why a takeover waits.
+    /// </summary>
     public static string ForHealth(Exception failed) => failed is FenceException { Problem: FenceProblem.Busy }
         ? $"{failed.GetType().Name}: {OneLine.Of(failed.Message).TrimEnd('.')}"
         : failed.GetType().Name;

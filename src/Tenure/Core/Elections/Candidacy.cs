@@ -221,7 +221,10 @@ internal sealed class Candidacy : ILeadershipOwner
         if (IsPause(delay) && _leadership is { LossReason: null }) _journal.Paused(_number, delay);
     }
 
-    /// <summary>If this process slept through a renewal, we cannot say that the service did not respond.</summary>
+    /// <summary>
+    /// Whether a delay is long enough to count as a pause of this process. If this process slept through a renewal, we cannot say that
+    /// the service did not respond.
+    /// </summary>
     private bool IsPause(TimeSpan delay) => delay > _options.Terms.RenewEvery;
 
     private void CarryOut(LeaseEffect effect)

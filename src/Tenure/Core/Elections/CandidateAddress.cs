@@ -6,7 +6,10 @@ namespace Tenure;
 /// </summary>
 internal static class CandidateAddress
 {
-    /// <summary>Everybody who can read the election sees the address, so it must not contain a password.</summary>
+    /// <summary>
+    /// Whether a URL is absolute, and has no user, query or fragment. Everybody who can read the election sees the address, so it must
+    /// not contain a password.
+    /// </summary>
     public static bool IsValid(Uri address) =>
         address is { IsAbsoluteUri: true, Host.Length: > 0, UserInfo: "", Query: "", Fragment: "" } && !address.AbsoluteUri.Contains('@');
 

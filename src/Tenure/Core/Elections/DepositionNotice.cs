@@ -72,7 +72,9 @@ internal sealed partial class DepositionNotice(LeaderElection election)
 
     private static string ContentOf(long token) => token.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>A store that has lost the record says nothing about the former leader.</summary>
+    /// <summary>
+    /// Waits until the former leader has cleared the notice. A store that has lost the record says nothing about the former leader.
+    /// </summary>
     private async Task WaitUntilClearedAsync(Versioned<string?> notice, CancellationToken cancellationToken)
     {
         while (notice.State != Cleared)

@@ -123,7 +123,10 @@ internal sealed class LeaseSession<T>(
         if (_lease.IsHeldIn(await store.ReadAsync(CancellationToken.None))) await _lease.ReleaseAsync(CancellationToken.None);
     }
 
-    /// <summary>The campaign finds itself as the holder if the response to its last attempt was lost.</summary>
+    /// <summary>
+    /// Whether the lease has expired, or is this campaign's own. The campaign finds itself as the holder if the response to its last
+    /// attempt was lost.
+    /// </summary>
     private bool IsAvailable(T snapshot)
     {
         store.ThrowIfForeign(snapshot);

@@ -111,7 +111,9 @@ internal sealed class RecordClient(
         }
     }
 
-    /// <summary>Some clients add the whole response to the message, after the first line.</summary>
+    /// <summary>
+    /// Returns an exception's reason in one line. Some clients add the whole response to the message, after the first line.
+    /// </summary>
     private static string Describe(Exception exception)
     {
         string outer = FirstLine(exception.Message), inner = FirstLine(Reason.Of(exception));

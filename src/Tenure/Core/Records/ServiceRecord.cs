@@ -95,8 +95,9 @@ internal sealed class ServiceRecord(ElectionContext context, IVersionedObject st
         found is null ? null : found with { Content = RecordEnvelope.Unwrap(found.Content, Name) };
 
     /// <summary>
-    /// A retry is safe, because the store refuses it if the first attempt has landed. A read distinguishes that case from a
-    /// conflict. It follows every refusal, because the store's client may retry too.
+    /// Writes the record with retries, and returns its new version, or null after a conflict. A retry is safe, because the store refuses
+    /// it if the first attempt has landed. A read distinguishes that case from a conflict. It follows every refusal, because the store's
+    /// client may retry too.
     /// </summary>
     private async Task<string?> WriteAsync(
         ReadOnlyMemory<byte> content, string? expected, Action? retried, CancellationToken cancellationToken)
@@ -115,7 +116,10 @@ internal sealed class ServiceRecord(ElectionContext context, IVersionedObject st
     private Task<T> RetryAsync<T>(Func<CancellationToken, Task<T>> attempt, CancellationToken cancellationToken) =>
         Runtime.RetryAsync(attempt, Retries, cancellationToken);
 
-    /// <summary>One watch lasts over the periodic reads, because a new one costs the service further requests.</summary>
+    /// <summary>
+    /// Waits until the record has another version, and returns it. One watch lasts over the periodic reads, because a new one costs the
+    /// service further requests.
+    /// </summary>
     private async Task<VersionedContent?> ReadChangeAsync(
         string? version, TimeSpan interval, bool readsFirst, Action? responded, CancellationToken cancellationToken)
     {

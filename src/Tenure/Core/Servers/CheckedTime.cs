@@ -17,7 +17,7 @@ internal sealed class CheckedTime(TimeProvider machine) : TimeProvider
 
     public override long TimestampFrequency => machine.TimestampFrequency;
 
-    /// <summary>A test's or the simulator's clock is never checked.</summary>
+    /// <summary>Whether this candidate's clock is compared with the servers'. A test's or the simulator's clock is never checked.</summary>
     public static bool AppliesTo(ElectionContext context) => context.Options.CheckClock && context.Runtime.Time == MachineTime.Instance;
 
     public override long GetTimestamp() => machine.GetTimestamp();

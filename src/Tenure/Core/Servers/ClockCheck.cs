@@ -136,7 +136,9 @@ internal sealed class ClockCheck : IWorkloadMonitor
         return _time.Compare() is { IsWrong: true } difference ? DescribeWrong(difference) : null;
     }
 
-    /// <summary>A slow response neither begins nor ends a warning.</summary>
+    /// <summary>
+    /// Returns the problem that a difference of the clocks shows, or null. A slow response neither begins nor ends a warning.
+    /// </summary>
     private string? CauseOf(ClockDifference? difference)
     {
         if (difference is null) return null;

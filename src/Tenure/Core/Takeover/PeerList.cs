@@ -134,7 +134,10 @@ internal sealed class PeerList
         return kept.Length < entries.Length ? kept : null;
     }
 
-    /// <summary>A peer sends nothing to a beacon, so only the number of connections shows that the peers have arrived.</summary>
+    /// <summary>
+    /// Waits, for a limited time, until the living peers have connected to this process's beacon. A peer sends nothing to a beacon, so
+    /// only the number of connections shows that the peers have arrived.
+    /// </summary>
     private async Task IntroduceAsync(BeaconAddress? own)
     {
         long began = _runtime.Time.GetTimestamp();

@@ -66,7 +66,9 @@ internal sealed class PeerTable(PeerWatches watches, TimeSpan lease) : IDisposab
         _ => false,
     };
 
-    /// <summary>If a notification is lost, a peer reads the list again only after a lease.</summary>
+    /// <summary>
+    /// Whether a peer is recent enough to stay in the table. If a notification is lost, a peer reads the list again only after a lease.
+    /// </summary>
     private bool IsWorthKeeping(Peer peer) =>
         AgeOf(peer) < (peer.Watch.Status.State == PeerState.Unreachable ? ReturnTime + lease : _retention);
 

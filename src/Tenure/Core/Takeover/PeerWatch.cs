@@ -33,7 +33,9 @@ internal sealed class PeerWatch
         return Status == evidence;
     }
 
-    /// <summary>The process may be alive, so the next eviction needs the whole sequence of evidence again.</summary>
+    /// <summary>
+    /// Drops the evidence of a crash. The process may be alive, so the next eviction needs the whole sequence of evidence again.
+    /// </summary>
     public void Refute(PeerStatus evidence)
     {
         if (evidence.State == PeerState.Crashed) Replace(evidence, PeerState.Connecting);

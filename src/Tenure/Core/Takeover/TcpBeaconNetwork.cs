@@ -52,7 +52,10 @@ internal sealed class TcpBeaconNetwork : IBeaconNetwork
         }
     }
 
-    /// <summary>Only a response of the other side's kernel is evidence. Silence and unreachable hosts are none.</summary>
+    /// <summary>
+    /// Says what a socket's error proves about the other process. Only a response of the other side's kernel is evidence. Silence and
+    /// unreachable hosts are none.
+    /// </summary>
     public static ConnectionEnd EndOf(SocketError error, bool wasConnected) => error switch
     {
         SocketError.ConnectionRefused when !wasConnected => ConnectionEnd.Refused,

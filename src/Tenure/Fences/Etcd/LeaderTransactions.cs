@@ -35,7 +35,10 @@ internal sealed class LeaderTransactions(EtcdClient client, string election) : F
     private FenceStatus StatusOf(EtcdQueue queue) =>
         new(election, queue.Leader is { } leader ? FencingToken.Create(election, leader.TokenNumber, HolderOf(queue.Candidate!)) : null);
 
-    /// <summary>A candidate of another client may have a value that cannot be a name. Then its lease names it.</summary>
+    /// <summary>
+    /// Returns the leader's name from its key. A candidate of another client may have a value that cannot be a name. Then its lease names
+    /// it.
+    /// </summary>
     private static string HolderOf(KeyValue leader) =>
         leader.Value.ToStringUtf8() is var name && FencingToken.IsName(name) ? name : $"lease {leader.Lease:x}";
 }

@@ -19,7 +19,10 @@ internal sealed class PartitionTransactions(EtcdClient client, string group, str
 
     protected override RangeRequest Query => new() { Key = _key };
 
-    /// <summary>A slash behind the group's name would make these keys candidates of an election of that name.</summary>
+    /// <summary>
+    /// Returns the prefix of the keys of a group's fences. A slash behind the group's name would make these keys candidates of an
+    /// election of that name.
+    /// </summary>
     public static string PrefixOf(string group) => $"{group}.fence/";
 
     public Task ProvisionAsync(CancellationToken cancellationToken) => TryStoreAsync("", seen: 0, cancellationToken);

@@ -135,7 +135,10 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
         Problems.Clear(GroupRefused);
     }
 
-    /// <summary>A process that waits to join does not keep its snapshot current.</summary>
+    /// <summary>
+    /// Returns the group's state if this process follows it; otherwise null. A process that waits to join does not keep its snapshot
+    /// current.
+    /// </summary>
     private GroupState? FollowedState() => isObserver || IsMember ? group.Current?.State : null;
 
     private string Role()
@@ -183,7 +186,7 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
         return new(ElectionProblem.NoLeader, $"{Unowned} partitions have had no owner for {vacancy.TotalSeconds:0} s");
     }
 
-    /// <summary>A free place is no problem: there are only fewer members than places.</summary>
+    /// <summary>Counts the partitions without an owner. A free place is no problem: there are only fewer members than places.</summary>
     private static int UnownedIn(GroupState state) =>
         state.Layout.Kind == GroupKind.Places ? 0 : state.Owners.AsSpan().Count(GroupState.Nobody);
 }

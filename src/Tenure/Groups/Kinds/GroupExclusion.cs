@@ -103,7 +103,10 @@ internal sealed class GroupExclusion(LeaderElection election)
         _lastFailure = exception.Message;
     }
 
-    /// <summary>Once members were seen, no failure lets the work start.</summary>
+    /// <summary>
+    /// Removes the group's members as their seats become free, and returns when none is left. Once members were seen, no failure lets the
+    /// work start.
+    /// </summary>
     private async Task<Versioned<GroupState>> OutlastAsync(Versioned<GroupState> seen, CancellationToken cancellationToken)
     {
         election.Health.Problems.Raise(OtherKindMonitor.WaitsForGroup);
@@ -123,7 +126,10 @@ internal sealed class GroupExclusion(LeaderElection election)
         }
     }
 
-    /// <summary>After the last member has crashed, nobody else would remove it. Rule 4 applies: only who leads its seat may.</summary>
+    /// <summary>
+    /// Wins a seat, and removes its member from the record. After the last member has crashed, nobody else would remove it. Rule 4
+    /// applies: only who leads its seat may.
+    /// </summary>
     private async Task VacateAsync(byte number, CancellationToken cancellationToken)
     {
         LeaderElection candidate = election.OpenSeat(number, isOwn: false);

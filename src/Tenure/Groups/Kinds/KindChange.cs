@@ -10,8 +10,9 @@ internal static class KindChange
         election.Options.Terms.RenewEvery.AtMost(MaxPause).AtLeast(PauseAfterCrash(election));
 
     /// <summary>
-    /// On one machine, a lease ends with its process, but a command of <c>tenure run</c> may last until its deadline. The lock
-    /// files that separate such commands are not shared between the kinds.
+    /// Returns how long the other kind waits after it has won a crashed holder's lease. On one machine, a lease ends with its process,
+    /// but a command of <c>tenure run</c> may last until its deadline. The lock files that separate such commands are not shared between
+    /// the kinds.
     /// </summary>
     public static TimeSpan PauseAfterCrash(LeaderElection election) =>
         election.Backend.Capabilities.LeaseEndsWithProcess ? election.Options.LeaseDuration : TimeSpan.Zero;

@@ -182,7 +182,10 @@ internal sealed class NameClaim : IAsyncDisposable
         }
     }
 
-    /// <summary>Earlier versions needed no permission for this election, and an upgrade must not stop their groups.</summary>
+    /// <summary>
+    /// Logs that the claim is not permitted, and lets the group start without it. Earlier versions needed no permission for this
+    /// election, and an upgrade must not stop their groups.
+    /// </summary>
     private void Refused(Exception exception)
     {
         _journal.ClaimRefused(exception);

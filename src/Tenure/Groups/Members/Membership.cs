@@ -157,7 +157,10 @@ internal sealed class Membership
         if (isStopping) _core.Leave(now);
     }
 
-    /// <summary>The others rely on a member's report, so only a new membership can work without the second record.</summary>
+    /// <summary>
+    /// Whether the record of names has been refused for too long after this member may have stored its report. The others rely on a
+    /// member's report, so only a new membership can work without the second record.
+    /// </summary>
     private bool HasLostNamesRecord(MonotonicTime now) => _core.Names is { MayHaveReport: true } names && now >= names.RefusalEnd;
 
     /// <summary>Returns the end of a sentence for the log, or null while the membership lasts.</summary>

@@ -85,7 +85,10 @@ internal sealed class NameList(
 
     private static bool IsValid(string? name) => FencingToken.IsName(name) && name.Length <= MaxNameLength && OptionRules.IsUnicode(name);
 
-    /// <summary>Many collations ignore case and trailing spaces. The works of two such names then select the same rows.</summary>
+    /// <summary>
+    /// Returns two names that differ only in case or trailing spaces, or null. Many collations ignore case and trailing spaces. The works
+    /// of two such names then select the same rows.
+    /// </summary>
     private static (string, string)? FindAlike(string[] names)
     {
         Dictionary<string, string> seen = new(names.Length, StringComparer.OrdinalIgnoreCase);

@@ -74,7 +74,10 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy, IEndPolicy
         Election.Runtime.StartWork(RunAsync);
     }
 
-    /// <summary>A new token would make the fences refuse open requests, and waiting for them would delay new ones.</summary>
+    /// <summary>
+    /// Restarts the work after its pause: with the same token while a request is open, and otherwise with a new one. A new token would
+    /// make the fences refuse open requests, and waiting for them would delay new ones.
+    /// </summary>
     public void Resume()
     {
         if (_requests is { IsIdle: false }) Start();
@@ -154,8 +157,8 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy, IEndPolicy
     TimeSpan IDrainPolicy.BeginDrain() => Leadership.LossReason == LossReason.Stalled ? TimeSpan.Zero : Election.Options.DrainTimeout;
 
     /// <summary>
-    /// The work may have read how much time it has, and may rely on that. So its deadline stops following the seat's, and the
-    /// partition is free only after it.
+    /// Ends a run that has ignored its cancellation, and frees the partition at its deadline. The work may have read how much time it
+    /// has, and may rely on that. So its deadline stops following the seat's, and the partition is free only after it.
     /// </summary>
     void IDrainPolicy.OnOverdue()
     {

@@ -93,7 +93,9 @@ internal sealed class RaiseQueue(
             run.Fail(WorkOutcome.Of(exception));
     }
 
-    /// <summary>The user's fence fails a batch as a whole, although the cause may be one partition.</summary>
+    /// <summary>
+    /// Raises each token of a failed batch by itself. The user's fence fails a batch as a whole, although the cause may be one partition.
+    /// </summary>
     private Task RaiseSeparatelyAsync(Batch batch)
     {
         int failures = 0;

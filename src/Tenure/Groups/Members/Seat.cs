@@ -31,7 +31,10 @@ internal sealed record Seat(byte Number, LeaderElection Election, Leadership Lea
         using (Election) await Leadership.ResignAsync(CancellationToken.None);
     }
 
-    /// <summary>The victory must prove that the seat's former member has stopped, also if an operator has deposed it.</summary>
+    /// <summary>
+    /// Waits for the work of the seat's deposed holder, and resigns if the wait is cancelled. The victory must prove that the seat's
+    /// former member has stopped, also if an operator has deposed it.
+    /// </summary>
     private static async Task WaitForFormerAsync(LeaderElection election, Leadership leadership, CancellationToken cancellationToken)
     {
         await new DepositionNotice(election).WaitForFormerAsync(leadership, cancellationToken);

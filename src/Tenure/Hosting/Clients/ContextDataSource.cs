@@ -58,8 +58,8 @@ internal sealed class ContextDataSource : DbDataSource
     ];
 
     /// <summary>
-    /// The credentials follow the context. All else stays: a leader that moved to another database would lead beside the
-    /// leader of the first.
+    /// Creates a connection like the context's. The credentials follow the context. All else stays: a leader that moved to another
+    /// database would lead beside the leader of the first.
     /// </summary>
     protected override DbConnection CreateDbConnection()
     {

@@ -33,7 +33,10 @@ public static class LeaderElectionHealthChecksBuilderExtensions
             tags));
     }
 
-    /// <summary>A mistyped name would otherwise fail each request of the health endpoint.</summary>
+    /// <summary>
+    /// Makes the startup fail if the health check names something that is not registered. A mistyped name would otherwise fail each
+    /// request of the health endpoint.
+    /// </summary>
     internal static void RequireAtStartup<TService>(this IHealthChecksBuilder builder, string kind, string name) =>
         builder.Services.AddIndexedOptions<LeaderElectionBuilder.StartupCheck>($"health of {name}").ValidateOnStart()
             .Configure<IServiceProvider>((_, provider) =>

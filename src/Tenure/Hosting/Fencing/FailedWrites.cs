@@ -62,7 +62,7 @@ internal sealed class FailedWrites(LeaderElection election) : IWorkloadMonitor
         election.Context.Failures.For(reason).FencedWriteFailed(scope, reason);
     }
 
-    /// <summary>Work that tries once an hour must not look healthy between its attempts.</summary>
+    /// <summary>Forgets the failures that are over. Work that tries once an hour must not look healthy between its attempts.</summary>
     private void RemovePast()
     {
         foreach (KeyValuePair<string, Failure> entry in _failures)

@@ -55,7 +55,10 @@ internal static class GroupScope
             $"The fence is for the partitions of the group '{group}' and refuses the token {token}.");
     }
 
-    /// <summary>A store would replace half a surrogate pair, so that two names could share a fence.</summary>
+    /// <summary>
+    /// Whether the text has no half of a surrogate pair. A store would replace half a surrogate pair, so that two names could share a
+    /// fence.
+    /// </summary>
     private static bool IsWellFormed(string text)
     {
         for (int index = 0; index < text.Length; index++)

@@ -89,7 +89,10 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         return Get(scope, node.Type, node.Key);
     }
 
-    /// <summary>A factory may only forward to another singleton. That one is not fenced, and must outlive the leadership.</summary>
+    /// <summary>
+    /// Throws if a service that must be new for each leadership is a shared singleton. A factory may only forward to another singleton.
+    /// That one is not fenced, and must outlive the leadership.
+    /// </summary>
     public void ThrowIfShared(ServiceNode perLeadership, object service)
     {
         if (Graph.FindSingletons(service).FirstOrDefault(node => !IsPerLeadership(node)) is not { } shared) return;
@@ -172,7 +175,10 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     private static object? Get(IServiceProvider scope, Type type, object? key) =>
         key is null ? scope.GetService(type) : scope.GetKeyedService(type, key);
 
-    /// <summary>Many singletons of .NET, EF Core and Tenure take a provider, and none of them writes the application's data.</summary>
+    /// <summary>
+    /// Whether a type belongs to the platform or to Tenure. Many singletons of .NET, EF Core and Tenure take a provider, and none of them
+    /// writes the application's data.
+    /// </summary>
     private bool IsInfrastructure(Type type) =>
         type.Assembly == typeof(WorkServices).Assembly || type.Namespace?.Split('.')[0] is "System" or "Microsoft" or "Npgsql"
         || host.GetKeyedService<IServiceBinding>(election.Name)?.GetType().Assembly == type.Assembly;
@@ -204,7 +210,10 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         return instance;
     }
 
-    /// <summary>The list is about to be created outside the leadership, and the scope would keep these services from then.</summary>
+    /// <summary>
+    /// Resolves the scoped services of a list within the leadership. The list is about to be created outside the leadership, and the
+    /// scope would keep these services from then.
+    /// </summary>
     private void ResolveScopedServices(ServiceNode list, IServiceProvider scope)
     {
         foreach (ServiceNode node in list.Dependencies.Where(node => node is { Descriptor.Lifetime: ServiceLifetime.Scoped, Hidden: null }))
@@ -213,7 +222,10 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         }
     }
 
-    /// <summary>The container's connections are promised to be fenced, but a singleton gets the driver's own.</summary>
+    /// <summary>
+    /// Returns why a work may not use a singleton that holds a connection, or null. The container's connections are promised to be
+    /// fenced, but a singleton gets the driver's own.
+    /// </summary>
     private string? FindHeldConnection(ServiceNode singleton, Type implementation)
     {
         return !election.IsOfApplication ? null : _heldConnections.GetOrAdd(singleton, _ => Holds(implementation, singleton.Key, seen: [])

@@ -47,7 +47,10 @@ internal sealed class FilteredCall(WorkScope scope, object? subject, Func<Task> 
         if (await rest.Close() is { } swallowed) ExceptionDispatchInfo.Throw(swallowed);
     }
 
-    /// <summary>An alert that fails must not hide why the work has failed, nor keep the host from resigning after a refusal.</summary>
+    /// <summary>
+    /// Logs a filter's exception, and throws the work's. An alert that fails must not hide why the work has failed, nor keep the host
+    /// from resigning after a refusal.
+    /// </summary>
     private void Rethrow(Exception first, Exception second)
     {
         LogSecond(second);

@@ -80,7 +80,10 @@ internal sealed class OpenRequests
         if (!Drained.IsCompleted) _ = _runtime.Run(AbortInTimeAsync);
     }
 
-    /// <summary>No signal announces that a leadership which has ended has also run out of time, so that time is checked.</summary>
+    /// <summary>
+    /// Aborts the open requests when the drain time or the lease is about to end. No signal announces that a leadership which has ended
+    /// has also run out of time, so that time is checked.
+    /// </summary>
     private async Task AbortInTimeAsync()
     {
         long began = _runtime.Time.GetTimestamp();

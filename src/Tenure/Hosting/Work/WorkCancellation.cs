@@ -59,7 +59,10 @@ internal sealed class WorkCancellation : IDisposable
         }
     }
 
-    /// <summary>The release of the lease waits for the callbacks of the loss, and so also for those of the work's token.</summary>
+    /// <summary>
+    /// Cancels the work's token on this thread, within a callback of the loss. The release of the lease waits for the callbacks of the
+    /// loss, and so also for those of the work's token.
+    /// </summary>
     public void CancelInCallback()
     {
         _cancelling?.Invoke();
@@ -92,7 +95,10 @@ internal sealed class WorkCancellation : IDisposable
         else CancelInCallback();
     }
 
-    /// <summary>Work that has ended often leaves a callback for something that it has disposed of.</summary>
+    /// <summary>
+    /// Logs a callback's exception, unless it only says that an object was disposed of. Work that has ended often leaves a callback for
+    /// something that it has disposed of.
+    /// </summary>
     private void ReportCallback(Exception exception)
     {
         IEnumerable<Exception> thrown = (exception as AggregateException)?.Flatten().InnerExceptions ?? [exception];
@@ -100,7 +106,10 @@ internal sealed class WorkCancellation : IDisposable
         _context.Log.LostCallbackThrew(_context.Name, _leadership.Token.Number, exception);
     }
 
-    /// <summary>After a handover, no signal announces the end of the lease, so the remaining time is checked.</summary>
+    /// <summary>
+    /// Cancels the work when its time to finish is over, or shortly before the lease ends. After a handover, no signal announces the end
+    /// of the lease, so the remaining time is checked.
+    /// </summary>
     private async Task LetFinishAsync()
     {
         long began = Runtime.Time.GetTimestamp();

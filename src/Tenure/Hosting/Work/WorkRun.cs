@@ -196,7 +196,10 @@ internal sealed class WorkRun : IDisposable
         }
     }
 
-    /// <summary>Each part has its own thread, so that a callback that blocks cannot hide a loss from the other parts.</summary>
+    /// <summary>
+    /// Cancels all parts at once, and waits for their callbacks. Each part has its own thread, so that a callback that blocks cannot hide
+    /// a loss from the other parts.
+    /// </summary>
     private void CancelParts(WorkRun[] parts)
     {
         TaskCompletionSource[] others = [.. parts.Skip(1).Select(CancelInBackground)];

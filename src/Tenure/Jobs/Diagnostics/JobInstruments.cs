@@ -40,7 +40,10 @@ internal sealed class JobInstruments
 
     public Counter<long> SkippedTicks { get; }
 
-    /// <summary>The jobs of all tenants share one series, so that the number of series is fixed at the startup.</summary>
+    /// <summary>
+    /// Returns the name under which a job appears in metrics. The jobs of all tenants share one series, so that the number of series is
+    /// fixed at the startup.
+    /// </summary>
     public static string SeriesOf(string job, string? scheduleName) =>
         scheduleName is not null && job.LastIndexOf(':') is > 0 and var colon ? job[..colon] : job;
 

@@ -60,8 +60,8 @@ internal static partial class TimeZones
         : $"install tzdata, or copy its folder zoneinfo to {ZoneFile.Folder}, which does not exist";
 
     /// <summary>
-    /// The runtime takes an id for a path, so it must not leave the folder of the zones. The names in lower case there,
-    /// such as <c>localtime</c>, are not zones, and differ between machines.
+    /// Matches what can be the id of a time zone. The runtime takes an id for a path, so it must not leave the folder of the zones. The
+    /// names in lower case there, such as <c>localtime</c>, are not zones, and differ between machines.
     /// </summary>
     [GeneratedRegex(@"^[A-Z](?!.*\.\.)[A-Za-z0-9_+/(). -]{0,63}\z")]
     private static partial Regex ZoneId();

@@ -107,7 +107,10 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
             cron.GetNextOccurrence(DateTimeOffset.FromUnixTimeMilliseconds(time), TimeZoneInfo.Utc)?.ToUnixTimeMilliseconds();
     }
 
-    /// <summary>In a crontab, <c>*/60</c> is the minute 0 and <c>*/24</c> the hour 0. Cronos refuses such a step.</summary>
+    /// <summary>
+    /// Replaces a step over a whole field with 0. In a crontab, <c>*/60</c> is the minute 0 and <c>*/24</c> the hour 0. Cronos refuses
+    /// such a step.
+    /// </summary>
     private static IEnumerable<string> WithoutFullSteps(string[] fields) => fields.Select((field, index) =>
         (field, fields.Length - index) is ("*/60", >= 5) or ("*/24", 4) ? "0" : field);
 

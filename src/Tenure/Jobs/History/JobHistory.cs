@@ -88,7 +88,7 @@ internal sealed class JobHistory(ILeaderElection election)
     {
         protected override HistoryPage Missing => HistoryPage.Empty;
 
-        /// <summary>A record cannot be deleted.</summary>
+        /// <summary>Empties the history, because a record cannot be deleted.</summary>
         public Task ClearAsync(CancellationToken cancellationToken) =>
             UpdateAsync(seen => seen.State.Entries.Count > 0 ? HistoryPage.Empty : null, cancellationToken);
 

@@ -136,7 +136,9 @@ internal sealed class JobHandle : IDisposable
 
     public void Dispose() => _sibling?.Dispose();
 
-    /// <summary>The election may be a decorator, the container's or the application's.</summary>
+    /// <summary>
+    /// Returns the candidate behind an election, or null. The election may be a decorator, the container's or the application's.
+    /// </summary>
     public static LeaderElection? CandidateOf(ILeaderElection election) =>
         election as LeaderElection ?? (election.OpenRecord(ScheduleFormat.Key) as ServiceRecord)?.Owner;
 

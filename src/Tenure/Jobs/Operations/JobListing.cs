@@ -81,7 +81,7 @@ internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0
         return [.. Jobs.Select(job => job.Status).OfType<JobStatus>()];
     }
 
-    /// <summary>Anybody may have written a key.</summary>
+    /// <summary>Returns the keys that are valid names. Anybody may have written a key.</summary>
     public static IEnumerable<string> NamesIn(IEnumerable<string?> found) =>
         found.OfType<string>().Where(name => FencingToken.IsName(name) && OptionRules.IsUnicode(name));
 

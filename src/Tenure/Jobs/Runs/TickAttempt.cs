@@ -153,7 +153,10 @@ internal sealed class TickAttempt : IEffect
         return commit;
     }
 
-    /// <summary>Work that returns after a cancellation or a caught refusal may have left out a part of its effect.</summary>
+    /// <summary>
+    /// Throws if the run was cancelled, or has had a refusal. Work that returns after a cancellation or a caught refusal may have left
+    /// out a part of its effect.
+    /// </summary>
     public void ThrowIfCannotCommit()
     {
         ThrowIfRefused();
@@ -169,7 +172,10 @@ internal sealed class TickAttempt : IEffect
         if (Volatile.Read(ref _refusal) is { } refusal) throw new InvalidOperationException(refusal.Message, refusal);
     }
 
-    /// <summary>A filter must also see an exception if the work returns, but has not succeeded.</summary>
+    /// <summary>
+    /// Runs the work, and checks its result before the filters see it. A filter must also see an exception if the work returns, but has
+    /// not succeeded.
+    /// </summary>
     private async Task RunInFiltersAsync(Func<Task> work)
     {
         bool commitsInFilter;
@@ -193,7 +199,10 @@ internal sealed class TickAttempt : IEffect
         }
     }
 
-    /// <summary>It is too late for a refusal. Until the run's end, a context outside the tick's transaction may still be saved.</summary>
+    /// <summary>
+    /// Warns if a run that has committed its tick has left changes unsaved. It is too late for a refusal. Until the run's end, a context
+    /// outside the tick's transaction may still be saved.
+    /// </summary>
     private void WarnOfUnsavedChanges()
     {
         if (!Volatile.Read(ref _hasCommitted) || FindUnsaved?.Invoke() is not { } context) return;

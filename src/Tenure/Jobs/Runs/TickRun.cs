@@ -173,7 +173,10 @@ internal sealed class TickRun : IEndPolicy, IDisposable
         };
     }
 
-    /// <summary>The election's other works share the leadership.</summary>
+    /// <summary>
+    /// Notes that this run has read <see cref="Leadership.Lost"/>. Reads by the election's other works do not count, although they share
+    /// the leadership.
+    /// </summary>
     private void OnLostRead()
     {
         if (Current.Value == this) _watchesLoss = true;

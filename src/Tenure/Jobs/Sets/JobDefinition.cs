@@ -35,8 +35,8 @@ internal sealed record JobDefinition(
         name.LastIndexOf(':') is >= 0 and var colon ? (name[..colon], name[(colon + 1)..]) : ("", name);
 
     /// <summary>
-    /// A slash would make one election part of another on etcd, and a colon would make the name ambiguous. On stores
-    /// such as Redis, <c>a.record.schedule</c> is the name of the record of <c>a</c>.
+    /// Returns the name of a tenant's job, with the tenant encoded. A slash would make one election part of another on etcd, and a colon
+    /// would make the name ambiguous. On stores such as Redis, <c>a.record.schedule</c> is the name of the record of <c>a</c>.
     /// </summary>
     public static string NameOf(string job, string scheduleName) => $"{job}:" + scheduleName
         .Replace("%", "%25", StringComparison.Ordinal)

@@ -53,7 +53,10 @@ internal sealed class StoredNames(JobDispatcher dispatcher, JobDefinition templa
 
     private static string SourceOf(string job) => JobDefinition.Split(job).Source;
 
-    /// <summary>A job that this replica has may have been renamed into the source, or out of it.</summary>
+    /// <summary>
+    /// Whether a job belongs to this source, under any of the source's names. A job that this replica has may have been renamed into the
+    /// source, or out of it.
+    /// </summary>
     private bool IsOfSource(string job) =>
         dispatcher.Find(job) is { } declared ? SourceOf(declared.Name) == template.Name : _sources.Contains(SourceOf(job));
 
@@ -89,7 +92,10 @@ internal sealed class StoredNames(JobDispatcher dispatcher, JobDefinition templa
 
     private bool IsUnattended(ListedJob job) => JobVerdict.Of(job.Status?.State, dispatcher.Now, dispatcher.Grace).IsUnattended;
 
-    /// <summary>Once the application has dropped its <c>FormerName</c>, only the records show that a source was renamed.</summary>
+    /// <summary>
+    /// Finds this source's former names in a sample of the unknown jobs' records. Once the application has dropped its <c>FormerName</c>,
+    /// only the records show that a source was renamed.
+    /// </summary>
     private async Task FindFormerSourcesAsync(HashSet<string> catalog, CancellationToken stopping)
     {
         IEnumerable<IGrouping<string, string>> unknown = catalog.Where(job => dispatcher.Find(job) is null).GroupBy(SourceOf)

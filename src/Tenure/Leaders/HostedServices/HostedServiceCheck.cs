@@ -30,7 +30,10 @@ internal sealed class HostedServiceCheck(HostedElection hosted, HostedServiceSou
     private static bool IsQuartz(Type? type) =>
         type is not null && (type.FullName == "Quartz.QuartzHostedService" || IsQuartz(type.BaseType));
 
-    /// <summary>The registration of a factory or a decorator does not name the class, so this inspects the host's objects.</summary>
+    /// <summary>
+    /// Returns why the host itself would start the service, or null. The registration of a factory or a decorator does not name the
+    /// class, so this inspects the host's objects.
+    /// </summary>
     private string? FindInHost()
     {
         foreach (IHostedService outer in hosted.Services.GetServices<IHostedService>().Where(each => each is not WorkloadService))
@@ -59,7 +62,10 @@ internal sealed class HostedServiceCheck(HostedElection hosted, HostedServiceSou
 
     private bool IsOfClass(IHostedService service) => service.GetType() == source.Type || service.GetType() == _registered.Implementation;
 
-    /// <summary>Another hosted service may take a registered one only to call it, for example to fill its queue.</summary>
+    /// <summary>
+    /// Whether the hosted service that holds this one also starts it. Another hosted service may take a registered one only to call it,
+    /// for example to fill its queue.
+    /// </summary>
     private bool IsStartedByHolder(InnerService inner)
     {
         bool isRunning = inner.Service is BackgroundService { ExecuteTask: not null } && hosted.Election.Health.LastToken is null;

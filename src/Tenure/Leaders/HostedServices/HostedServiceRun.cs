@@ -50,7 +50,10 @@ internal sealed class HostedServiceRun(IHostedService service, HostedServiceOrde
         await _running;
     }
 
-    /// <summary>A service that is not stopped would keep running beside the next leader's.</summary>
+    /// <summary>
+    /// Calls each phase of the service's stop, also after one has failed. A service that is not stopped would keep running beside the
+    /// next leader's.
+    /// </summary>
     private async Task StopAsync(CancellationToken cancellationToken)
     {
         try

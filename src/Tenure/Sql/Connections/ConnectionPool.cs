@@ -176,7 +176,10 @@ internal sealed class ConnectionPool : IDisposable
         && _slots.TrueForAll(IsBlocked)
         && (_connectFailedAt is not { } failed || Since(failed) >= ReconnectDelay);
 
-    /// <summary>The last connection that works is kept, also beside one that is blocked or still being opened.</summary>
+    /// <summary>
+    /// Whether an idle connection should be closed. The last connection that works is kept, also beside one that is blocked or still
+    /// being opened.
+    /// </summary>
     private bool IsSurplus(Slot idle)
     {
         if (_isDisposed || _slots.Count(slot => !Hangs(slot) && !slot.IsReplaced) > MaxConnections) return true;

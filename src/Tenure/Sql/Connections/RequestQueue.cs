@@ -86,8 +86,8 @@ internal sealed class RequestQueue(TimeProvider time)
         one.IsIsolated && other.IsIsolated ? one.Statement.Kind == other.Statement.Kind : one.CanShareWith(other);
 
     /// <summary>
-    /// The timers of many elections are due together, but take a while to run. A fast server would otherwise get their
-    /// requests in dozens of small batches.
+    /// Whether these requests should wait for more of their burst. The timers of many elections are due together, but take a while to
+    /// run. A fast server would otherwise get their requests in dozens of small batches.
     /// </summary>
     private bool AwaitsEndOfBurst(List<Request> lane) =>
         lane[0].AwaitsBurst && lane.Count >= MinBurst && lane.Count < MaxBatchOf(lane[0])

@@ -111,7 +111,10 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
         return [.. rows.Where(row => free.ContainsKey(row.Id) && !results.ContainsKey(row))];
     }
 
-    /// <summary>A server only counts the rows that it has written, so the versions have to show which these are.</summary>
+    /// <summary>
+    /// Finds out which rows of a batch were written. A server only counts the rows that it has written, so the versions have to show
+    /// which these are.
+    /// </summary>
     /// <param name="rows">Those that were locked or missing, or are a part of a write that has not changed them all.</param>
     /// <param name="written">How many of them have been written.</param>
     /// <param name="results">Receives theirs.</param>
@@ -128,8 +131,9 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
     }
 
     /// <summary>
-    /// An administrator's account can write to a read-only replica, and would lead there while another candidate leads on the primary.
-    /// The session is ended, because after a failover, the host name may resolve to the new primary.
+    /// Ends a session on a read-only server, and returns the error to throw. An administrator's account can write to a read-only replica,
+    /// and would lead there while another candidate leads on the primary. The session is ended, because after a failover, the host name
+    /// may resolve to the new primary.
     /// </summary>
     private IOException LeaveReadOnly()
     {

@@ -23,7 +23,7 @@ internal sealed record FenceCatalog(HashSet<string> Groups, HashSet<string> Elec
         return new(groups, [.. elections], jobs, rows.Any(row => row.Number > 0));
     }
 
-    /// <summary>Anybody may have written a row.</summary>
+    /// <summary>Decodes the keys, and returns those that are valid names. Anybody may have written a row.</summary>
     private static IEnumerable<string> Names(IEnumerable<string> keys) =>
         keys.Select(key => Uri.UnescapeDataString(key)).Where(name => FencingToken.IsName(name));
 }

@@ -243,7 +243,10 @@ internal sealed class ReopenCheck
         _isReadOnly = true;
     }
 
-    /// <summary>Work that catches this error could keep its connection for ever. The next leadership starts without the check.</summary>
+    /// <summary>
+    /// Restarts the work, and returns the error to throw. Work that catches this error could keep its connection for ever. The next
+    /// leadership starts without the check.
+    /// </summary>
     private FenceException GiveUp(string message)
     {
         _token.RestartWork();

@@ -25,7 +25,10 @@ public sealed partial class SqlFence
         return rows.ToDictionary(row => row.Key, row => row.Value.Number);
     }
 
-    /// <summary>Without autocommit, the reads have begun a transaction, which must not stay open in the pool.</summary>
+    /// <summary>
+    /// Ends the transaction of earlier reads. Without autocommit, the reads have begun a transaction, which must not stay open in the
+    /// pool.
+    /// </summary>
     internal async Task EndReadsAsync(DbConnection connection, CancellationToken cancellationToken)
     {
         if (Table(connection).Refresh is { } statement) await connection.ReadValueAsync(statement, transaction: null, cancellationToken);

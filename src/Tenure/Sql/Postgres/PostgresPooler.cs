@@ -16,7 +16,10 @@ internal static class PostgresPooler
         new DbConnectionStringBuilder { ConnectionString = connection.ConnectionString }.TryGetValue("Multiplexing", out object? value)
         && bool.TryParse($"{value}", out bool isOn) && isOn;
 
-    /// <summary>A pooler greets its clients with a session number of its own. If a wrapper hides that number, there may be one.</summary>
+    /// <summary>
+    /// Whether a pooler may serve the connection. A pooler greets its clients with a session number of its own. If a wrapper hides that
+    /// number, there may be one.
+    /// </summary>
     public static bool MayServe(FenceRow row)
     {
         if (ProcessId?.DeclaringType != row.Connection.GetType()) return true;

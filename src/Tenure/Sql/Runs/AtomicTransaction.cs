@@ -251,7 +251,10 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         }
     }
 
-    /// <summary>It begins the next turn, because a command can fail until its reader is closed.</summary>
+    /// <summary>
+    /// Releases the last command's savepoint, and rolls back to it if that command has failed. This waits until the connection is next
+    /// used, because a command can fail until its reader is closed.
+    /// </summary>
     private async Task EndCommandSavepointAsync()
     {
         _hasCommandSavepoint = false;

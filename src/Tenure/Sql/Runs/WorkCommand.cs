@@ -68,7 +68,7 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
         base.Dispose(disposing);
     }
 
-    /// <summary>A scope may belong to the application's thread alone.</summary>
+    /// <summary>Whether the caller is in a <c>TransactionScope</c>. A scope may belong to the application's thread alone.</summary>
     private static bool IsInScope() => System.Transactions.Transaction.Current is not null;
 
     private T Run<T>(Func<CommandBehavior, T> execute, CommandBehavior behavior)

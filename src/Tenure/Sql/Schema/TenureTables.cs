@@ -83,7 +83,10 @@ public sealed class TenureTables
             $"The table '{shared}' cannot serve both elections and fences: choose another ElectionTable (--election-table).");
     }
 
-    /// <summary>A name without a schema can be in any schema, and whether case matters depends on the server.</summary>
+    /// <summary>
+    /// Whether two names may mean one table. A name without a schema can be in any schema, and whether case matters depends on the
+    /// server.
+    /// </summary>
     private static bool MayBeSameTable(string one, string other) => one.Split('.').AsEnumerable().Reverse()
         .Zip(other.Split('.').AsEnumerable().Reverse())
         .All(parts => parts.First.Equals(parts.Second, StringComparison.OrdinalIgnoreCase));

@@ -10,7 +10,10 @@ internal static class SqlServer
     public const string Autocommit =
         "SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED;";
 
-    /// <summary>Without a schema, users with different default schemas would each have a table of their own.</summary>
+    /// <summary>
+    /// Puts a table without a schema into <c>dbo</c>. Without a schema, users with different default schemas would each have a table of
+    /// their own.
+    /// </summary>
     public static string Qualify(string table) =>
         table.Contains('.', StringComparison.Ordinal) ? table : $"dbo.{table}";
 

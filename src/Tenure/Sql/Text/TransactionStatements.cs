@@ -11,10 +11,16 @@ internal static partial class TransactionStatements
     /// <summary>The start of a statement, also in one of MySQL's executable comments.</summary>
     private const string Start = @"(^|;)\s*(/\*M?!\d*\s*)?";
 
-    /// <summary>The command's own fenced transaction would end this one at once, so a later ROLLBACK would undo nothing.</summary>
+    /// <summary>
+    /// Whether the text begins a transaction, and does not end it. The command's own fenced transaction would end this one at once, so a
+    /// later ROLLBACK would undo nothing.
+    /// </summary>
     public static bool LeavesOpen(string code) => Begin().Matches(code) is [.., Match last] && !AnyEnd().IsMatch(code, last.Index);
 
-    /// <summary>SQLite ignores this pragma in a transaction, so the rest of the text would cascade its deletions.</summary>
+    /// <summary>
+    /// Whether the text switches SQLite's foreign keys off. SQLite ignores this pragma in a transaction, so the rest of the text would
+    /// cascade its deletions.
+    /// </summary>
     public static bool TurnsOffForeignKeys(string code) => ForeignKeysOff().IsMatch(code);
 
     /// <summary>Returns the first statement that begins or ends a transaction, or null.</summary>

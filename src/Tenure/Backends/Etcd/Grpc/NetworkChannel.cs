@@ -141,8 +141,8 @@ internal sealed class NetworkChannel : IEtcdChannel
         request is LeaseKeepAliveRequest or RangeRequest { CountOnly: true } or AuthenticateRequest;
 
     /// <summary>
-    /// No other caller should wait on a connection that has timed out. But one that is still being made stays: the
-    /// caller goes on to the next member, and a later call finds the connection ready.
+    /// Replaces a connection after a timeout. No other caller should wait on a connection that has timed out. But one that is still being
+    /// made stays: the caller goes on to the next member, and a later call finds the connection ready.
     /// </summary>
     private void ReplaceIfHanging(Connection connection)
     {

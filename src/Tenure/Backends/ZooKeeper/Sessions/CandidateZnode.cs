@@ -36,7 +36,10 @@ internal sealed class CandidateZnode(ElectionPaths paths)
         await session.CallAsync(ZooKeeperRequest.Delete(paths.Candidate(name)), cancellationToken, ZooKeeperCode.NoNode);
     }
 
-    /// <summary>The requests of a session are ordered, so a znode that is missing now cannot appear later.</summary>
+    /// <summary>
+    /// Returns the name of this campaign's znode, or null. The requests of a session are ordered, so a znode that is missing now cannot
+    /// appear later.
+    /// </summary>
     private async Task<string?> FindAsync(ZooKeeperSession session, CancellationToken cancellationToken)
     {
         // This server may not have seen yet what another server has executed.

@@ -34,7 +34,9 @@ internal sealed class JobSetJournal(LeaderElection set)
             : new(JobSetMonitor.Unreadable, $"the job's record cannot be used: {reason}");
     }
 
-    /// <summary>A store usually loses all records at once, so that is logged for one job of each outlook.</summary>
+    /// <summary>
+    /// Reports that a job's record was lost. A store usually loses all records at once, so that is logged for one job of each outlook.
+    /// </summary>
     public void RecordLost(string job, ScheduleState remembered)
     {
         string outlook = ScheduleJournal.OutlookAfterLoss(remembered);

@@ -82,7 +82,10 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         if (dispatcher.Retention?.Problem is { } retention) yield return retention;
     }
 
-    /// <summary>The record does not show how long a request has waited.</summary>
+    /// <summary>
+    /// Whether a requested run has waited too long for a slot. It counts from when the job became due here, because the record does not
+    /// show how long a request has waited.
+    /// </summary>
     private bool HasLateRequest(TrackedJob job)
     {
         bool waits = job.State is { Last: not { Status: RunStatus.Running } } and ({ IsRequested: true } or { Reruns: not null });

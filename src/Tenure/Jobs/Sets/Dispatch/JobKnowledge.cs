@@ -50,7 +50,10 @@ internal sealed record JobKnowledge
         return this with { State = state, AsOf = now, Rules = Rules?.After(state, now), NeedsRaise = needsRaise };
     }
 
-    /// <summary>The store has lost the run, or it has failed on another replica, which may no longer reach the database.</summary>
+    /// <summary>
+    /// Whether a run may have left locks: the store has lost it, or it has failed on another replica, which may no longer reach the
+    /// database.
+    /// </summary>
     private bool MayHaveLeftLocks(ScheduleState next, long now)
     {
         // Another replica may have begun a job that was due, and only the lost record would have shown that.

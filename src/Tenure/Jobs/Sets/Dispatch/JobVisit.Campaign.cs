@@ -62,7 +62,10 @@ internal sealed partial class JobVisit
         return _record.NeedsLease && _mayLead;
     }
 
-    /// <summary>Nobody leads a dropped job again, so the locks of its last run would stay if that replica failed.</summary>
+    /// <summary>
+    /// Wins a dropped job once more, only to raise its fences. Nobody leads a dropped job again, so the locks of its last run would stay
+    /// if that replica failed.
+    /// </summary>
     private async Task FenceLastRunAsync(CancellationToken stopping)
     {
         BecomeStandby();

@@ -140,7 +140,10 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         return _document.ReadAsync(cancellationToken);
     }
 
-    /// <summary>A tenant cannot choose another name. If its name was only for a while that of another job, it gets it back.</summary>
+    /// <summary>
+    /// Tries to free a tenant's name from an alias, and returns whether it is free. A tenant cannot choose another name. If its name was
+    /// only for a while that of another job, it gets it back.
+    /// </summary>
     private async Task<bool> TryLeaveAliasAsync(string election, CancellationToken cancellationToken)
     {
         // An alias for the same tenant is from a rename of the source, and a second job would repeat each tick.

@@ -46,7 +46,10 @@ internal sealed class HostedJobSet
             throw new InvalidOperationException($"Job set '{_hosted.Name}': a source has failed: {failure.Message}", failure);
     }
 
-    /// <summary>Two works under one name would share one lease, so each tick would run in only one of them.</summary>
+    /// <summary>
+    /// Adds a job's names to those in use, and returns an error for each that is taken. Two works under one name would share one lease,
+    /// so each tick would run in only one of them.
+    /// </summary>
     private static IEnumerable<string> ClaimNames(JobDefinition job, JobSetWorkload workload, Dictionary<string, string> names)
     {
         foreach (string name in new[] { job.Name, job.FormerName }.OfType<string>().Distinct())

@@ -73,7 +73,10 @@ internal sealed class JobSetWorkload : IWorkload
         return options;
     }
 
-    /// <summary>A mistyped name would leave a job running that was meant to be off.</summary>
+    /// <summary>
+    /// Returns an error for each section of the configuration that names no job. A mistyped name would leave a job running that was meant
+    /// to be off.
+    /// </summary>
     private IEnumerable<string> UnknownSections()
     {
         HashSet<string> keys = new(Jobs.Keys.Select(name => name.Split(':')[0]), StringComparer.OrdinalIgnoreCase);

@@ -185,7 +185,10 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         return Outcome.Stored;
     }
 
-    /// <summary>A nested call would wait for its own run for ever. Only the lock shows whether both use the same table.</summary>
+    /// <summary>
+    /// Locks the job's position, with a timeout if the same run may already hold that lock. A nested call would wait for its own run for
+    /// ever. Only the lock shows whether both use the same table.
+    /// </summary>
     private async Task<Stored?> LockUnlessSelfBlockedAsync(DbTransaction transaction, CancellationToken cancellationToken)
     {
         bool mayBeNested = _ofRun?.Last is { IsCompleted: false, Row.Connection: { State: ConnectionState.Open } other }
@@ -263,7 +266,10 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         return TryStoreAsync(transaction, [new(PositionTables.TransactionKind, stored.LastId, id)], rows, cancellationToken);
     }
 
-    /// <summary>Each commit changes the id, so replacing it fails if the commit history was read in an old snapshot.</summary>
+    /// <summary>
+    /// Stores the claim's rows, and returns false after a conflict. Each commit changes the id, so replacing it fails if the commit
+    /// history was read in an old snapshot.
+    /// </summary>
     private async Task<bool> TryStoreAsync(
         DbTransaction transaction, Replacement[] replaced, List<(string, long)> rows, CancellationToken cancellationToken)
     {
