@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -52,8 +53,9 @@ public sealed partial class LeaderElectionBuilder
         Configure(this.Read<LeaderElectionOptions>(configuration));
 
     /// <summary>
-    /// Uses a backend of your own for the election. Everything else works as with those that this
-    /// library knows: <see cref="RunWhileLeader{TWork}"/>, preferences, health checks and metrics.
+    /// Uses a backend of your own for the election. You need this only if you implement <see cref="IElectionBackend"/> for a
+    /// service that Tenure does not support. Everything else works as with the built-in backends:
+    /// <see cref="RunWhileLeader{TWork}"/>, preferences, health checks and metrics.
     /// </summary>
     /// <param name="connect">Connects this candidate to the service. The function gets the host's services, the
     /// election's name and the candidate's options, which are valid. The host calls it once for the election, and
@@ -69,6 +71,7 @@ public sealed partial class LeaderElectionBuilder
     ///     .RunWhileLeader&lt;NightlyReport&gt;();
     /// </code>
     /// </example>
+    [EditorBrowsable(EditorBrowsableState.Advanced)]
     public LeaderElectionBuilder UseBackend(Func<IServiceProvider, string, LeaderElectionOptions, IElectionBackend> connect)
     {
         ArgumentNullException.ThrowIfNull(connect);
