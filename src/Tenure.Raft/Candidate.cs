@@ -24,40 +24,40 @@ internal sealed class Candidate : RoleState
     }
 
     /// <param name="cause">Why the node campaigns. With <see cref="RoleCause.Transfer"/>, the present leader has agreed.</param>
-    public static Candidate Enter(RaftState state, RoleCause cause, Turn turn)
+    public static Candidate Enter(RaftState state, RoleCause cause, RaftCall call)
     {
         state.EnterTerm(state.Term.Next, vote: state.Id);
-        state.Announce(Role.Candidate, NodeId.None, cause, turn);
+        state.Announce(Role.Candidate, NodeId.None, cause, call);
         foreach (ClusterMember member in state.Configuration.Members)
             if (!member.IsLearner && member.Id != state.Id)
-                turn.Send(
+                call.Send(
                     new VoteRequest(state.Id, member.Id, state.Term, state.Log.Last, LeaderAgreed: cause == RoleCause.Transfer),
                     state.Journal.AfterHardState);
 
-        return new Candidate(state.DrawElectionDeadline(turn.Now));
+        return new Candidate(state.DrawElectionDeadline(call.Now));
     }
 
-    public override RoleState Step(RaftState state, Message message, Turn turn) => message switch
+    public override RoleState Step(RaftState state, Message message, RaftCall call) => message switch
     {
-        VoteResponse { Granted: true } response => Count(state, response.From, turn),
-        AppendRequest or Heartbeat or InstallSnapshot => Follower.EnterAndStep(state, message, turn),
+        VoteResponse { Granted: true } response => Count(state, response.From, call),
+        AppendRequest or Heartbeat or InstallSnapshot => Follower.EnterAndStep(state, message, call),
         _ => this,
     };
 
-    public override RoleState Written(RaftState state, Turn turn) =>
-        state.Journal.AfterHardState == WriteId.None ? Count(state, state.Id, turn) : this;
+    public override RoleState Written(RaftState state, RaftCall call) =>
+        state.Journal.AfterHardState == WriteId.None ? Count(state, state.Id, call) : this;
 
     /// <summary>No candidate got enough votes. Waits for a new random time and tries again (§5.2).</summary>
-    public override RoleState Tick(RaftState state, Turn turn) =>
-        turn.Now < _deadline ? this : Voting.Campaign(state, RoleCause.ElectionUndecided, turn);
+    public override RoleState Tick(RaftState state, RaftCall call) =>
+        call.Now < _deadline ? this : Voting.Campaign(state, RoleCause.ElectionUndecided, call);
 
     /// <summary>
     /// Counts a vote. The configuration cannot change during a campaign, because a node that accepts entries from a
     /// leader becomes a follower.
     /// </summary>
-    private RoleState Count(RaftState state, NodeId voter, Turn turn)
+    private RoleState Count(RaftState state, NodeId voter, RaftCall call)
     {
         _granted = _granted.With(state.Configuration.IndexOf(voter));
-        return state.Configuration.IsQuorum(_granted) ? Leader.Enter(state, turn) : this;
+        return state.Configuration.IsQuorum(_granted) ? Leader.Enter(state, call) : this;
     }
 }

@@ -45,15 +45,15 @@ internal sealed class Follower : RoleState
         return new Follower(state.DrawElectionDeadline(now));
     }
 
-    public static Follower Enter(RaftState state, RoleCause cause, Turn turn)
+    public static Follower Enter(RaftState state, RoleCause cause, RaftCall call)
     {
-        state.Announce(Role.Follower, NodeId.None, cause, turn);
-        return new Follower(state.DrawElectionDeadline(turn.Now));
+        state.Announce(Role.Follower, NodeId.None, cause, call);
+        return new Follower(state.DrawElectionDeadline(call.Now));
     }
 
     /// <summary>Changes from another role to a follower, because the node has a message from the leader of its own term.</summary>
-    public static RoleState EnterAndStep(RaftState state, Message message, Turn turn) =>
-        new Follower(state.DrawElectionDeadline(turn.Now)).Step(state, message, turn);
+    public static RoleState EnterAndStep(RaftState state, Message message, RaftCall call) =>
+        new Follower(state.DrawElectionDeadline(call.Now)).Step(state, message, call);
 
     public override Follower Copy() => new(this);
 
@@ -66,67 +66,67 @@ internal sealed class Follower : RoleState
         hash.Add(_dead.Value);
     }
 
-    public override RoleState Step(RaftState state, Message message, Turn turn)
+    public override RoleState Step(RaftState state, Message message, RaftCall call)
     {
         switch (message)
         {
             case AppendRequest request:
-                Follow(state, request.From, turn);
-                FollowerLog.Handle(state, request, turn);
+                Follow(state, request.From, call);
+                FollowerLog.Handle(state, request, call);
                 return this;
             case Heartbeat heartbeat:
-                Follow(state, heartbeat.From, turn);
-                FollowerLog.Handle(state, heartbeat, turn);
+                Follow(state, heartbeat.From, call);
+                FollowerLog.Handle(state, heartbeat, call);
                 return this;
             case InstallSnapshot request:
-                Follow(state, request.From, turn);
-                FollowerLog.Handle(state, request, turn);
+                Follow(state, request.From, call);
+                FollowerLog.Handle(state, request, call);
                 return this;
             case ReadIndexResponse response:
-                _reads.Complete(response, turn);
+                _reads.Complete(response, call);
                 return this;
             case TimeoutNow when state.MayCampaign:
-                return Candidate.Enter(state, RoleCause.Transfer, turn);
+                return Candidate.Enter(state, RoleCause.Transfer, call);
             default:
                 return this;
         }
     }
 
-    public override RoleState Tick(RaftState state, Turn turn)
+    public override RoleState Tick(RaftState state, RaftCall call)
     {
-        _reads.RepeatOverdue(state, _leader, turn);
-        if (turn.Now < _electionDeadline) return this;
-        if (state.MayCampaign) return Voting.Campaign(state, IsFastTakeover ? RoleCause.LeaderPortRefuses : state.CauseOfTimeout, turn);
+        _reads.RepeatOverdue(state, _leader, call);
+        if (call.Now < _electionDeadline) return this;
+        if (state.MayCampaign) return Voting.Campaign(state, IsFastTakeover ? RoleCause.LeaderPortRefuses : state.CauseOfTimeout, call);
 
         // A learner, a removed member, or a node that knows no other: it waits for a message.
-        ForgetLeader(state, state.CauseOfTimeout, turn);
-        AwaitElection(state, turn);
+        ForgetLeader(state, state.CauseOfTimeout, call);
+        AwaitElection(state, call);
         return this;
     }
 
     public override bool HasLeaderContact(RaftState state, MonotonicTime now) =>
         _leader != NodeId.None && now < _lastContact + state.TimeoutMin;
 
-    public override void Read(RaftState state, ReadId read, Turn turn)
+    public override void Read(RaftState state, ReadId read, RaftCall call)
     {
-        if (_leader == NodeId.None || !_reads.TryAdd(read, turn.Now + state.ReadTimeout))
-            turn.Effects.Reads.Add(new ReadOutcome(read, null));
+        if (_leader == NodeId.None || !_reads.TryAdd(read, call.Now + state.ReadTimeout))
+            call.Effects.Reads.Add(new ReadOutcome(read, null));
         else
-            turn.Send(new ReadIndexRequest(state.Id, _leader, state.Term, read));
+            call.Send(new ReadIndexRequest(state.Id, _leader, state.Term, read));
     }
 
     /// <summary>
     /// The leader's process is dead. The voters request pre-votes one after another, in the order of their ids. So the
     /// first one has its responses before the others start.
     /// </summary>
-    public override RoleState PeerRefused(RaftState state, NodeId peer, Turn turn)
+    public override RoleState PeerRefused(RaftState state, NodeId peer, RaftCall call)
     {
         if (!state.Options.ActOnRefusedConnections || peer == NodeId.None || peer != _leader) return this;
 
-        ForgetLeader(state, RoleCause.LeaderPortRefuses, turn);
+        ForgetLeader(state, RoleCause.LeaderPortRefuses, call);
         _dead = peer;
-        _electionDeadline = TurnAfter(NodeId.None, state, turn.Now);
-        return Tick(state, turn);
+        _electionDeadline = TurnAfter(NodeId.None, state, call.Now);
+        return Tick(state, call);
     }
 
     public override void Stalled(TimeSpan stall)
@@ -141,37 +141,37 @@ internal sealed class Follower : RoleState
         if (_leader != NodeId.None) _electionDeadline += growth;
     }
 
-    public override void Leave(Turn turn) => _reads.FailAll(turn);
+    public override void Leave(RaftCall call) => _reads.FailAll(call);
 
     /// <summary>The leader no longer leads, for example because the term is new. The election timeout continues.</summary>
-    public void ForgetLeader(RaftState state, RoleCause cause, Turn turn)
+    public void ForgetLeader(RaftState state, RoleCause cause, RaftCall call)
     {
         _leader = NodeId.None;
         _lastContact = MonotonicTime.Zero;
-        _reads.FailAll(turn);
-        state.Announce(Role.Follower, NodeId.None, cause, turn);
+        _reads.FailAll(call);
+        state.Announce(Role.Follower, NodeId.None, cause, call);
     }
 
     /// <summary>This node has given its vote, so it waits for the candidate to win.</summary>
-    public void AwaitElection(RaftState state, Turn turn)
+    public void AwaitElection(RaftState state, RaftCall call)
     {
         _dead = NodeId.None;
-        _electionDeadline = state.DrawElectionDeadline(turn.Now);
+        _electionDeadline = state.DrawElectionDeadline(call.Now);
     }
 
     /// <summary>
     /// Another voter has requested pre-votes first, and its log is as good as ours. So this node does not compete with
     /// it.
     /// </summary>
-    public void YieldFastTakeover(RaftState state, Turn turn)
+    public void YieldFastTakeover(RaftState state, RaftCall call)
     {
-        if (IsFastTakeover) AwaitElection(state, turn);
+        if (IsFastTakeover) AwaitElection(state, call);
     }
 
     /// <summary>This node has refused a voter whose turn came first, so it waits only for the voters between the two.</summary>
-    public void SkipTurnOf(NodeId refused, RaftState state, Turn turn)
+    public void SkipTurnOf(NodeId refused, RaftState state, RaftCall call)
     {
-        if (IsFastTakeover) _electionDeadline = MonotonicTime.Earlier(_electionDeadline, TurnAfter(refused, state, turn.Now));
+        if (IsFastTakeover) _electionDeadline = MonotonicTime.Earlier(_electionDeadline, TurnAfter(refused, state, call.Now));
     }
 
     /// <summary>When this node requests pre-votes, if the turns of all voters up to the given one are over.</summary>
@@ -183,13 +183,13 @@ internal sealed class Follower : RoleState
         return now + (state.Options.HeartbeatInterval / 5 * rank);
     }
 
-    private void Follow(RaftState state, NodeId leader, Turn turn)
+    private void Follow(RaftState state, NodeId leader, RaftCall call)
     {
         Invariant.Holds(_leader == NodeId.None || _leader == leader);
         _leader = leader;
-        _lastContact = turn.Now;
-        state.Promise(turn.Now);
-        AwaitElection(state, turn);
-        state.Announce(Role.Follower, leader, RoleCause.LeaderHeard, turn);
+        _lastContact = call.Now;
+        state.Promise(call.Now);
+        AwaitElection(state, call);
+        state.Announce(Role.Follower, leader, RoleCause.LeaderHeard, call);
     }
 }

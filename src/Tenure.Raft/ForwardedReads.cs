@@ -37,14 +37,14 @@ internal sealed class ForwardedReads
     }
 
     /// <summary>Handles a response. If nobody waits for this read any more, the response is late or a duplicate.</summary>
-    public void Complete(ReadIndexResponse response, Turn turn)
+    public void Complete(ReadIndexResponse response, RaftCall call)
     {
         for (int i = 0; i < _reads.Count; i++)
         {
             if (_reads[i].Read != response.Read) continue;
 
             _reads.RemoveAt(i);
-            turn.Effects.Reads.Add(new ReadOutcome(response.Read, response.Index));
+            call.Effects.Reads.Add(new ReadOutcome(response.Read, response.Index));
             return;
         }
     }
@@ -52,22 +52,22 @@ internal sealed class ForwardedReads
     /// <summary>
     /// Sends the reads again whose response is late. They keep their ids, so a response that is only slow still counts.
     /// </summary>
-    public void RepeatOverdue(RaftState state, NodeId leader, Turn turn)
+    public void RepeatOverdue(RaftState state, NodeId leader, RaftCall call)
     {
         int overdue = 0;
-        while (overdue < _reads.Count && _reads[overdue].Deadline <= turn.Now) overdue++;
+        while (overdue < _reads.Count && _reads[overdue].Deadline <= call.Now) overdue++;
         for (int i = 0; i < overdue; i++)
         {
-            turn.Send(new ReadIndexRequest(state.Id, leader, state.Term, _reads[i].Read));
-            _reads.Add(_reads[i] with { Deadline = turn.Now + state.ReadTimeout });
+            call.Send(new ReadIndexRequest(state.Id, leader, state.Term, _reads[i].Read));
+            _reads.Add(_reads[i] with { Deadline = call.Now + state.ReadTimeout });
         }
 
         _reads.RemoveRange(0, overdue);
     }
 
-    public void FailAll(Turn turn)
+    public void FailAll(RaftCall call)
     {
-        foreach (ForwardedRead read in _reads) turn.Effects.Reads.Add(new ReadOutcome(read.Read, null));
+        foreach (ForwardedRead read in _reads) call.Effects.Reads.Add(new ReadOutcome(read.Read, null));
         _reads.Clear();
     }
 

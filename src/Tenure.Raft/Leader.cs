@@ -67,33 +67,33 @@ internal sealed class Leader : RoleState
         hash.Add(_quorumDue);
     }
 
-    public static Leader Enter(RaftState state, Turn turn)
+    public static Leader Enter(RaftState state, RaftCall call)
     {
-        var leader = new Leader(state, turn.Now);
-        state.Announce(Role.Leader, state.Id, RoleCause.Elected, turn);
+        var leader = new Leader(state, call.Now);
+        state.Announce(Role.Leader, state.Id, RoleCause.Elected, call);
         state.Append([new Entry(state.Term, leader._opening, EntryKind.NoOp, default)]);
-        leader._replication.SendEntriesToAll(state, turn);
+        leader._replication.SendEntriesToAll(state, call);
         return leader;
     }
 
-    public override RoleState Step(RaftState state, Message message, Turn turn)
+    public override RoleState Step(RaftState state, Message message, RaftCall call)
     {
         switch (message)
         {
             case AppendAccepted accepted when _replication.Find(accepted.From) is { } follower:
-                Accepted(state, follower, accepted, turn);
+                Accepted(state, follower, accepted, call);
                 break;
             case AppendRejected rejected when _replication.Find(rejected.From) is { } follower:
-                Rejected(state, follower, rejected, turn);
+                Rejected(state, follower, rejected, call);
                 break;
             case HeartbeatResponse response when _replication.Find(response.From) is { } follower:
-                follower.AcknowledgeHeartbeat(response.Round, turn.Now);
-                NoteQuorum(state, turn.Now);
-                ServeReads(state, turn);
+                follower.AcknowledgeHeartbeat(response.Round, call.Now);
+                NoteQuorum(state, call.Now);
+                ServeReads(state, call);
                 break;
             case ReadIndexRequest request:
                 // If there is no room for the read, its sender repeats it.
-                if (_reads.TryAdd(request.From, request.Read)) ServeReads(state, turn);
+                if (_reads.TryAdd(request.From, request.Read)) ServeReads(state, call);
                 break;
             default:
                 // Such a message could only come from a second leader of this term.
@@ -101,32 +101,32 @@ internal sealed class Leader : RoleState
                 break;
         }
 
-        return SettleMembership(state, turn);
+        return SettleMembership(state, call);
     }
 
-    public override RoleState Tick(RaftState state, Turn turn)
+    public override RoleState Tick(RaftState state, RaftCall call)
     {
-        if (turn.Now >= _quorumDue) return Follower.Enter(state, RoleCause.QuorumSilent, turn);
+        if (call.Now >= _quorumDue) return Follower.Enter(state, RoleCause.QuorumSilent, call);
 
-        if (turn.Now >= _transfer.Due) _transfer.End();
-        if (turn.Now >= _heartbeatDue) BeginRound(state, turn);
+        if (call.Now >= _transfer.Due) _transfer.End();
+        if (call.Now >= _heartbeatDue) BeginRound(state, call);
         return this;
     }
 
-    public override RoleState Written(RaftState state, Turn turn)
+    public override RoleState Written(RaftState state, RaftCall call)
     {
-        AdvanceCommit(state, turn.Now);
-        ShareCommit(state, turn);
-        return SettleMembership(state, turn);
+        AdvanceCommit(state, call.Now);
+        ShareCommit(state, call);
+        return SettleMembership(state, call);
     }
 
     public override bool HasLeaderContact(RaftState state, MonotonicTime now) =>
         now < _replication.LastQuorumContact(state) + state.LeaderStickiness;
 
-    public override void Read(RaftState state, ReadId read, Turn turn)
+    public override void Read(RaftState state, ReadId read, RaftCall call)
     {
-        if (_reads.TryAdd(state.Id, read)) ServeReads(state, turn);
-        else base.Read(state, read, turn);
+        if (_reads.TryAdd(state.Id, read)) ServeReads(state, call);
+        else base.Read(state, read, call);
     }
 
     public override void Stalled(TimeSpan stall)
@@ -145,13 +145,13 @@ internal sealed class Leader : RoleState
 
     public Progress? ProgressOf(NodeId follower) => _replication.Find(follower);
 
-    public override void Leave(Turn turn) => _reads.Fail(_self, turn);
+    public override void Leave(RaftCall call) => _reads.Fail(_self, call);
 
     /// <summary>
     /// Appends commands. A leader that is handing over accepts none, because its successor could never catch up
     /// (dissertation §3.10).
     /// </summary>
-    public bool TryPropose(RaftState state, IReadOnlyList<ReadOnlyMemory<byte>> commands, Turn turn)
+    public bool TryPropose(RaftState state, IReadOnlyList<ReadOnlyMemory<byte>> commands, RaftCall call)
     {
         if (_transfer.IsUnderWay) return false;
         if (commands.Count == 0) return true;
@@ -165,28 +165,28 @@ internal sealed class Leader : RoleState
         }
 
         state.Append(entries);
-        _replication.SendEntriesToAll(state, turn);
+        _replication.SendEntriesToAll(state, call);
         return true;
     }
 
-    public bool TryTransfer(RaftState state, NodeId target, Turn turn)
+    public bool TryTransfer(RaftState state, NodeId target, RaftCall call)
     {
         if (!state.Configuration.IsLastingVoter(target) || _replication.Find(target) is not { } follower) return false;
 
         if (_transfer.IsTo(target)) return true;
 
-        _transfer.Begin(target, due: turn.Now + state.Options.ElectionTimeoutMax);
-        HandOver(state, follower, turn);
+        _transfer.Begin(target, due: call.Now + state.Options.ElectionTimeoutMax);
+        HandOver(state, follower, call);
         return true;
     }
 
-    public ChangeRefusal TryChange(RaftState state, ConfigurationChange change, Turn turn)
+    public ChangeRefusal TryChange(RaftState state, ConfigurationChange change, RaftCall call)
     {
         if (_transfer.IsUnderWay) return ChangeRefusal.Transferring;
         if (!IsTermOpen(state)) return ChangeRefusal.TermNotOpen;
 
-        ChangeRefusal refusal = Reconfiguration.TryChange(state, _replication, change, turn.Now, out Configuration next);
-        if (refusal == ChangeRefusal.None) Adopt(state, next, turn);
+        ChangeRefusal refusal = Reconfiguration.TryChange(state, _replication, change, call.Now, out Configuration next);
+        if (refusal == ChangeRefusal.None) Adopt(state, next, call);
         return refusal;
     }
 
@@ -196,33 +196,33 @@ internal sealed class Leader : RoleState
     /// </summary>
     private bool IsTermOpen(RaftState state) => state.Commit >= _opening;
 
-    private void Accepted(RaftState state, Progress follower, AppendAccepted accepted, Turn turn)
+    private void Accepted(RaftState state, Progress follower, AppendAccepted accepted, RaftCall call)
     {
-        follower.Acknowledge(accepted.Round, turn.Now);
+        follower.Acknowledge(accepted.Round, call.Now);
         follower.Accepted(accepted.Match, _replication.Round);
         if (IsTermOpen(state)) follower.CompareWith(state.Commit);
-        NoteQuorum(state, turn.Now);
-        AdvanceCommit(state, turn.Now);
-        _replication.SendEntries(state, follower, turn);
-        ShareCommit(state, turn);
-        HandOver(state, follower, turn);
+        NoteQuorum(state, call.Now);
+        AdvanceCommit(state, call.Now);
+        _replication.SendEntries(state, follower, call);
+        ShareCommit(state, call);
+        HandOver(state, follower, call);
     }
 
-    private void Rejected(RaftState state, Progress follower, AppendRejected rejected, Turn turn)
+    private void Rejected(RaftState state, Progress follower, AppendRejected rejected, RaftCall call)
     {
-        follower.Acknowledge(rejected.Round, turn.Now);
+        follower.Acknowledge(rejected.Round, call.Now);
         if (follower.HasLostEntries(rejected))
         {
-            turn.Effects.LostLogs.Add(new LostLog(follower.Id, follower.Match, state.Log.PositionAt(state.Commit)));
+            call.Effects.LostLogs.Add(new LostLog(follower.Id, follower.Match, state.Log.PositionAt(state.Commit)));
             follower.ForgetMatch();
         }
 
         bool replicated = follower.Replicates;
         if (!follower.MayPrecedeBacklog(rejected)) follower.Rejected(rejected.Rejected, rejected.Hint, state.Log);
         if (state.Options.HeartbeatsOvertake && replicated && !follower.Replicates) follower.CountLoss(state.Commit);
-        NoteQuorum(state, turn.Now);
-        _replication.SendEntries(state, follower, turn);
-        ServeReads(state, turn);
+        NoteQuorum(state, call.Now);
+        _replication.SendEntries(state, follower, call);
+        ServeReads(state, call);
     }
 
     /// <summary>
@@ -240,36 +240,36 @@ internal sealed class Leader : RoleState
     /// Notifies followers about a new commit index at once. It sends a separate message only if no other message contains
     /// it.
     /// </summary>
-    private void ShareCommit(RaftState state, Turn turn)
+    private void ShareCommit(RaftState state, RaftCall call)
     {
-        ServeReads(state, turn);
-        _replication.SendCommit(state, turn);
+        ServeReads(state, call);
+        _replication.SendCommit(state, call);
     }
 
-    private void ServeReads(RaftState state, Turn turn)
+    private void ServeReads(RaftState state, RaftCall call)
     {
         if (!IsTermOpen(state)) return;
 
-        bool hasLease = state.Options.LeaseReads && _lease.IsValid(turn.Now);
+        bool hasLease = state.Options.LeaseReads && _lease.IsValid(call.Now);
         while (true)
         {
             if (_reads.HasUnderWay)
             {
                 if (!hasLease && !_reads.IsConfirmedBy(_replication.ConfirmedRound(state))) return;
-                _reads.Complete(state, turn);
+                _reads.Complete(state, call);
             }
 
             if (!_reads.HasWaiting) return;
-            if (!hasLease) BeginRound(state, turn);
+            if (!hasLease) BeginRound(state, call);
             _reads.Begin(_replication.Round, state.Commit);
         }
     }
 
-    private void BeginRound(RaftState state, Turn turn)
+    private void BeginRound(RaftState state, RaftCall call)
     {
-        _replication.BeginRound(state, turn);
-        _lease.RoundBegan(_replication.Round, turn.Now);
-        _heartbeatDue = turn.Now + state.Options.EffectiveHeartbeatInterval;
+        _replication.BeginRound(state, call);
+        _lease.RoundBegan(_replication.Round, call.Now);
+        _heartbeatDue = call.Now + state.Options.EffectiveHeartbeatInterval;
     }
 
     private void NoteQuorum(RaftState state, MonotonicTime now)
@@ -284,36 +284,36 @@ internal sealed class Leader : RoleState
     /// Instructs the successor to campaign. The leader repeats this after each response of a successor that is up to date,
     /// because the message may be lost.
     /// </summary>
-    private void HandOver(RaftState state, Progress follower, Turn turn)
+    private void HandOver(RaftState state, Progress follower, RaftCall call)
     {
         if (!_transfer.IsReady(state, follower)) return;
 
         _lease.Forfeit();
-        turn.Send(new TimeoutNow(state.Id, follower.Id, state.Term));
+        call.Send(new TimeoutNow(state.Id, follower.Id, state.Term));
     }
 
     /// <summary>Appends a configuration, which is in effect from now on (§6).</summary>
-    private void Adopt(RaftState state, Configuration configuration, Turn turn)
+    private void Adopt(RaftState state, Configuration configuration, RaftCall call)
     {
         LogIndex index = state.Log.Last.Index.Next;
         state.Append([new Entry(state.Term, index, EntryKind.Configuration, ConfigurationCodec.Write(configuration))]);
-        _replication.Follow(state, next: index, turn.Now);
+        _replication.Follow(state, next: index, call.Now);
         _lease.Lapse();
-        NoteQuorum(state, turn.Now);
-        _replication.SendEntriesToAll(state, turn);
+        NoteQuorum(state, call.Now);
+        _replication.SendEntriesToAll(state, call);
     }
 
     /// <summary>
     /// Does what a committed configuration requires, even if an earlier leader began the change. While the leader is
     /// handing over, it appends nothing, because the successor would have to catch up with it.
     /// </summary>
-    private RoleState SettleMembership(RaftState state, Turn turn)
+    private RoleState SettleMembership(RaftState state, RaftCall call)
     {
         if (!IsTermOpen(state) || !state.IsConfigurationCommitted) return this;
 
         _replication.Release(state);
-        if (!state.Configuration.IsVoter(state.Id)) return StepDown(state, turn);
-        if (!_transfer.IsUnderWay && Reconfiguration.Next(state, _replication, turn.Now) is { } next) Adopt(state, next, turn);
+        if (!state.Configuration.IsVoter(state.Id)) return StepDown(state, call);
+        if (!_transfer.IsUnderWay && Reconfiguration.Next(state, _replication, call.Now) is { } next) Adopt(state, next, call);
         return this;
     }
 
@@ -321,10 +321,10 @@ internal sealed class Leader : RoleState
     /// The cluster has committed a configuration without this node. The node steps down, and asks a voter that is up to
     /// date to take over at once.
     /// </summary>
-    private Follower StepDown(RaftState state, Turn turn)
+    private Follower StepDown(RaftState state, RaftCall call)
     {
-        if (_replication.Successor(state, turn.Now) is { } successor && successor.Match == state.Log.Last.Index)
-            turn.Send(new TimeoutNow(state.Id, successor.Id, state.Term));
-        return Follower.Enter(state, RoleCause.Removed, turn);
+        if (_replication.Successor(state, call.Now) is { } successor && successor.Match == state.Log.Last.Index)
+            call.Send(new TimeoutNow(state.Id, successor.Id, state.Term));
+        return Follower.Enter(state, RoleCause.Removed, call);
     }
 }

@@ -62,12 +62,12 @@ internal sealed class LeaderReads
 
     public bool IsConfirmedBy(ulong round) => round >= _round;
 
-    public void Complete(RaftState state, Turn turn)
+    public void Complete(RaftState state, RaftCall call)
     {
         foreach (PendingRead read in _underWay)
         {
-            if (read.Requester == state.Id) turn.Effects.Reads.Add(new ReadOutcome(read.Id, _index));
-            else turn.Send(new ReadIndexResponse(state.Id, read.Requester, state.Term, read.Id, _index));
+            if (read.Requester == state.Id) call.Effects.Reads.Add(new ReadOutcome(read.Id, _index));
+            else call.Send(new ReadIndexResponse(state.Id, read.Requester, state.Term, read.Id, _index));
         }
 
         _underWay.Clear();
@@ -77,10 +77,10 @@ internal sealed class LeaderReads
     /// Ends all reads, because the leadership ends. Only this node's own reads get a result. Other nodes notice the new
     /// term, or time out.
     /// </summary>
-    public void Fail(NodeId self, Turn turn)
+    public void Fail(NodeId self, RaftCall call)
     {
         foreach (PendingRead read in _underWay.Concat(_waiting))
-            if (read.Requester == self) turn.Effects.Reads.Add(new ReadOutcome(read.Id, null));
+            if (read.Requester == self) call.Effects.Reads.Add(new ReadOutcome(read.Id, null));
     }
 
     private static void Describe(List<PendingRead> reads, ref StateHash hash)

@@ -37,13 +37,13 @@ internal sealed class PreCandidate : RoleState
     /// <param name="cause">Why the node campaigns. If the leader's port refuses connections, the leader is dead. Voters
     /// that notice this a moment later still hold their votes back. So this node then repeats its question after pauses
     /// that double up to a heartbeat interval, and not after each election timeout.</param>
-    public static RoleState Enter(RaftState state, RoleCause cause, Turn turn)
+    public static RoleState Enter(RaftState state, RoleCause cause, RaftCall call)
     {
-        if (state.Configuration.IsQuorum(OwnVote(state))) return Candidate.Enter(state, cause, turn);
+        if (state.Configuration.IsQuorum(OwnVote(state))) return Candidate.Enter(state, cause, call);
 
-        state.Announce(Role.PreCandidate, NodeId.None, cause, turn);
+        state.Announce(Role.PreCandidate, NodeId.None, cause, call);
         var role = new PreCandidate(cause) { _granted = OwnVote(state), _pause = state.Options.HeartbeatInterval / FirstPauseDivisor };
-        role.Request(state, turn);
+        role.Request(state, call);
         return role;
     }
 
@@ -54,28 +54,28 @@ internal sealed class PreCandidate : RoleState
     public bool Outranks(RaftState state, PreVoteRequest rival) =>
         IsEarly(state) && rival.Last == state.Log.Last && state.Id.CompareTo(rival.From) < 0;
 
-    public override RoleState Step(RaftState state, Message message, Turn turn)
+    public override RoleState Step(RaftState state, Message message, RaftCall call)
     {
         switch (message)
         {
             case PreVoteResponse { Granted: true } response when response.Term == state.Term.Next:
                 _granted = _granted.With(state.Configuration.IndexOf(response.From));
-                return state.Configuration.IsQuorum(_granted) ? Candidate.Enter(state, _cause, turn) : this;
+                return state.Configuration.IsQuorum(_granted) ? Candidate.Enter(state, _cause, call) : this;
             case AppendRequest or Heartbeat or InstallSnapshot:
-                return Follower.EnterAndStep(state, message, turn);
+                return Follower.EnterAndStep(state, message, call);
             case TimeoutNow:
-                return Candidate.Enter(state, RoleCause.Transfer, turn);
+                return Candidate.Enter(state, RoleCause.Transfer, call);
             default:
                 return this;
         }
     }
 
-    public override RoleState Tick(RaftState state, Turn turn)
+    public override RoleState Tick(RaftState state, RaftCall call)
     {
-        if (turn.Now < _deadline) return this;
+        if (call.Now < _deadline) return this;
         if (IsEarly(state)) _pause = new TimeSpan(Math.Min(2 * _pause.Ticks, state.Options.HeartbeatInterval.Ticks));
         else _granted = OwnVote(state);
-        Request(state, turn);
+        Request(state, call);
         return this;
     }
 
@@ -83,11 +83,11 @@ internal sealed class PreCandidate : RoleState
 
     private bool IsEarly(RaftState state) => IsFastTakeover && _pause < state.Options.HeartbeatInterval;
 
-    private void Request(RaftState state, Turn turn)
+    private void Request(RaftState state, RaftCall call)
     {
         foreach (ClusterMember member in state.Configuration.Members)
             if (!member.IsLearner && member.Id != state.Id)
-                turn.Send(new PreVoteRequest(state.Id, member.Id, state.Term.Next, state.Log.Last), state.Journal.AfterHardState);
-        _deadline = IsFastTakeover ? turn.Now + _pause : state.DrawElectionDeadline(turn.Now);
+                call.Send(new PreVoteRequest(state.Id, member.Id, state.Term.Next, state.Log.Last), state.Journal.AfterHardState);
+        _deadline = IsFastTakeover ? call.Now + _pause : state.DrawElectionDeadline(call.Now);
     }
 }

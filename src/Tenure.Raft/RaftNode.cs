@@ -192,9 +192,9 @@ internal sealed class RaftNode
     {
         if (message.To != Id || message.From == Id || IsForeignResponse(message)) return;
 
-        var turn = new Turn(now, effects);
-        Receive(message, turn);
-        _state.Finish(turn);
+        var call = new RaftCall(now, effects);
+        Receive(message, call);
+        _state.Finish(call);
     }
 
     /// <summary>
@@ -203,18 +203,18 @@ internal sealed class RaftNode
     /// </summary>
     public bool TryPropose(IReadOnlyList<ReadOnlyMemory<byte>> commands, MonotonicTime now, Effects effects)
     {
-        var turn = new Turn(now, effects);
-        bool proposed = _role is Leader leader && leader.TryPropose(_state, commands, turn);
-        _state.Finish(turn);
+        var call = new RaftCall(now, effects);
+        bool proposed = _role is Leader leader && leader.TryPropose(_state, commands, call);
+        _state.Finish(call);
         return proposed;
     }
 
     /// <summary>Requests a linearizable read. The result appears in <see cref="Effects.Reads"/>, perhaps at once.</summary>
     public void Read(ReadId read, MonotonicTime now, Effects effects)
     {
-        var turn = new Turn(now, effects);
-        _role.Read(_state, read, turn);
-        _state.Finish(turn);
+        var call = new RaftCall(now, effects);
+        _role.Read(_state, read, call);
+        _state.Finish(call);
     }
 
     /// <summary>
@@ -223,9 +223,9 @@ internal sealed class RaftNode
     /// </summary>
     public bool TryTransfer(NodeId target, MonotonicTime now, Effects effects)
     {
-        var turn = new Turn(now, effects);
-        bool begun = _role is Leader leader && leader.TryTransfer(_state, target, turn);
-        _state.Finish(turn);
+        var call = new RaftCall(now, effects);
+        bool begun = _role is Leader leader && leader.TryTransfer(_state, target, call);
+        _state.Finish(call);
         return begun;
     }
 
@@ -235,9 +235,9 @@ internal sealed class RaftNode
     /// </summary>
     public ChangeRefusal TryChange(ConfigurationChange change, MonotonicTime now, Effects effects)
     {
-        var turn = new Turn(now, effects);
-        ChangeRefusal refusal = _role is Leader leader ? leader.TryChange(_state, change, turn) : ChangeRefusal.NotLeader;
-        _state.Finish(turn);
+        var call = new RaftCall(now, effects);
+        ChangeRefusal refusal = _role is Leader leader ? leader.TryChange(_state, change, call) : ChangeRefusal.NotLeader;
+        _state.Finish(call);
         return refusal;
     }
 
@@ -257,18 +257,18 @@ internal sealed class RaftNode
     /// <summary>The connection to a peer closed and its port refuses new ones, so its process is dead.</summary>
     public void PeerRefused(NodeId peer, MonotonicTime now, Effects effects)
     {
-        var turn = new Turn(now, effects);
-        Become(_role.PeerRefused(_state, peer, turn), turn);
-        _state.Finish(turn);
+        var call = new RaftCall(now, effects);
+        Become(_role.PeerRefused(_state, peer, call), call);
+        _state.Finish(call);
     }
 
     /// <summary>All writes up to this one are durable.</summary>
     public void Written(WriteId through, MonotonicTime now, Effects effects)
     {
-        var turn = new Turn(now, effects);
+        var call = new RaftCall(now, effects);
         _state.Journal.Written(through);
-        Become(_role.Written(_state, turn), turn);
-        _state.Finish(turn);
+        Become(_role.Written(_state, call), call);
+        _state.Finish(call);
     }
 
     /// <summary>
@@ -292,9 +292,9 @@ internal sealed class RaftNode
     /// <summary>Handles the passing of time.</summary>
     public void Tick(MonotonicTime now, Effects effects)
     {
-        var turn = new Turn(now, effects);
-        Become(_role.Tick(_state, turn), turn);
-        _state.FinishTick(turn);
+        var call = new RaftCall(now, effects);
+        Become(_role.Tick(_state, call), call);
+        _state.FinishTick(call);
     }
 
     /// <summary>
@@ -306,21 +306,21 @@ internal sealed class RaftNode
     private bool IsForeignResponse(Message message) =>
         message is PreVoteResponse or VoteResponse or AppendAccepted or AppendRejected or HeartbeatResponse && !_state.Knows(message.From);
 
-    private void Receive(Message message, Turn turn)
+    private void Receive(Message message, RaftCall call)
     {
         if (IsUnfitCandidate(message)) return;
         if (message is PreVoteRequest preVote)
         {
-            Voting.HandlePreVote(_state, _role, preVote, turn);
+            Voting.HandlePreVote(_state, _role, preVote, call);
             return;
         }
 
-        if (IsHeldBack(message, turn.Now)) return;
+        if (IsHeldBack(message, call.Now)) return;
 
-        if (message.Term > _state.Term && ClaimsItsTerm(message)) LearnTerm(message, turn);
-        if (message.Term < _state.Term) HandleStale(message, turn);
-        else if (message is VoteRequest vote) Become(Voting.HandleVote(_state, _role, vote, turn), turn);
-        else Become(_role.Step(_state, message, turn), turn);
+        if (message.Term > _state.Term && ClaimsItsTerm(message)) LearnTerm(message, call);
+        if (message.Term < _state.Term) HandleStale(message, call);
+        else if (message is VoteRequest vote) Become(Voting.HandleVote(_state, _role, vote, call), call);
+        else Become(_role.Step(_state, message, call), call);
     }
 
     private bool IsUnfitCandidate(Message message) => message switch
@@ -346,19 +346,19 @@ internal sealed class RaftNode
     private static bool ClaimsItsTerm(Message message) => message is not PreVoteResponse { Granted: true };
 
     /// <summary>Becomes a follower in a higher term (§5.1).</summary>
-    private void LearnTerm(Message message, Turn turn)
+    private void LearnTerm(Message message, RaftCall call)
     {
         _state.EnterTerm(message.Term, vote: NodeId.None);
         RoleCause cause = message is VoteRequest { LeaderAgreed: true } ? RoleCause.Transfer : RoleCause.HigherTerm;
-        if (_role is Follower follower) follower.ForgetLeader(_state, cause, turn);
-        else Become(Follower.Enter(_state, cause, turn), turn);
+        if (_role is Follower follower) follower.ForgetLeader(_state, cause, call);
+        else Become(Follower.Enter(_state, cause, call), call);
     }
 
     /// <summary>
     /// Responds to a message from an old term, if the sender would otherwise continue in that term. Other old messages are
     /// ignored.
     /// </summary>
-    private void HandleStale(Message message, Turn turn)
+    private void HandleStale(Message message, RaftCall call)
     {
         switch (message)
         {
@@ -366,25 +366,25 @@ internal sealed class RaftNode
                 // The response has our term, but the round belongs to an old term, which may have had more rounds. If the
                 // sender leads our term when it gets the response, it would think that we confirm rounds that it has not
                 // started yet.
-                FollowerLog.Reject(_state, request, request.Previous, Replication.NoRound, turn);
+                FollowerLog.Reject(_state, request, request.Previous, Replication.NoRound, call);
                 break;
             case InstallSnapshot request:
-                FollowerLog.Reject(_state, request, request.Snapshot.Last, Replication.NoRound, turn);
+                FollowerLog.Reject(_state, request, request.Snapshot.Last, Replication.NoRound, call);
                 break;
             case Heartbeat:
-                turn.Send(new HeartbeatResponse(Id, message.From, Term, Replication.NoRound), _state.Journal.AfterHardState);
+                call.Send(new HeartbeatResponse(Id, message.From, Term, Replication.NoRound), _state.Journal.AfterHardState);
                 break;
             case VoteRequest request:
-                turn.Send(new VoteResponse(Id, request.From, Term, Granted: false), _state.Journal.AfterHardState);
+                call.Send(new VoteResponse(Id, request.From, Term, Granted: false), _state.Journal.AfterHardState);
                 break;
         }
     }
 
-    private void Become(RoleState next, Turn turn)
+    private void Become(RoleState next, RaftCall call)
     {
         if (next == _role) return;
 
-        _role.Leave(turn);
+        _role.Leave(call);
         _role = next;
     }
 }

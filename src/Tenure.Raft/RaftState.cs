@@ -237,7 +237,7 @@ internal sealed class RaftState
     }
 
     /// <summary>Replaces the log and the committed state by a leader's snapshot.</summary>
-    public void Restore(LogBase snapshot, Turn turn)
+    public void Restore(LogBase snapshot, RaftCall call)
     {
         Invariant.Holds(snapshot.Last.Index > Commit);
         Journal.StageRestart(snapshot.Last, kept: Commit);
@@ -245,8 +245,8 @@ internal sealed class RaftState
         Snapshot = snapshot;
         Commit = snapshot.Last.Index;
         _emitted = Commit;
-        turn.Effects.Restore = snapshot;
-        turn.Effects.Committed.Clear();
+        call.Effects.Restore = snapshot;
+        call.Effects.Committed.Clear();
     }
 
     /// <summary>
@@ -262,52 +262,52 @@ internal sealed class RaftState
     }
 
     /// <summary>Notifies observers about a change. It does nothing if they already know.</summary>
-    public void Announce(Role role, NodeId leader, RoleCause cause, Turn turn)
+    public void Announce(Role role, NodeId leader, RoleCause cause, RaftCall call)
     {
-        if (_announced.Leader == Id) _leaderSeenAt = turn.Now;
+        if (_announced.Leader == Id) _leaderSeenAt = call.Now;
         if (_announced != (role, Term, leader))
         {
             _announced = (role, Term, leader);
-            turn.Effects.RoleChanges.Add(new RoleChange(role, Term, leader, cause, turn.Now - _leaderSeenAt));
+            call.Effects.RoleChanges.Add(new RoleChange(role, Term, leader, cause, call.Now - _leaderSeenAt));
         }
 
-        if (leader != NodeId.None) _leaderSeenAt = turn.Now;
+        if (leader != NodeId.None) _leaderSeenAt = call.Now;
     }
 
     /// <summary>Why this node misses a leader when its election timeout is over.</summary>
     public RoleCause CauseOfTimeout => _leaderSeenAt is null ? RoleCause.Started : RoleCause.LeaderSilent;
 
     /// <summary>Ends a call. The collected changes become one write, and newly committed entries are returned once.</summary>
-    public void Finish(Turn turn)
+    public void Finish(RaftCall call)
     {
-        Journal.Flush(HardState, turn.Effects);
+        Journal.Flush(HardState, call.Effects);
         if (!Journal.IsCommitUnsaved(HardState)) _commitWriteDue = MonotonicTime.Never;
 
         while (_emitted < Commit)
         {
             _emitted = _emitted.Next;
-            turn.Effects.Committed.Add(Log[_emitted]);
+            call.Effects.Committed.Add(Log[_emitted]);
         }
 
-        AnnouncePeers(turn);
+        AnnouncePeers(call);
     }
 
     /// <summary>Gives the commit index its own write, if there was no other write for the time of a heartbeat.</summary>
-    public void FinishTick(Turn turn)
+    public void FinishTick(RaftCall call)
     {
-        Journal.Flush(HardState, turn.Effects);
-        if (turn.Now >= _commitWriteDue) Journal.FlushCommit(HardState, turn.Effects);
-        Finish(turn);
+        Journal.Flush(HardState, call.Effects);
+        if (call.Now >= _commitWriteDue) Journal.FlushCommit(HardState, call.Effects);
+        Finish(call);
     }
 
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    private void AnnouncePeers(Turn turn)
+    private void AnnouncePeers(RaftCall call)
     {
         (Configuration, Configuration) current = (Configuration, CommittedConfiguration);
         if (_announcedPeers == current) return;
 
         _announcedPeers = current;
-        turn.Effects.Peers = Peers;
+        call.Effects.Peers = Peers;
     }
 }

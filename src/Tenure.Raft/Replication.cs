@@ -70,44 +70,44 @@ internal sealed class Replication
     /// Starts a heartbeat round. A heartbeat has no entries, but contains the position where the leader thinks that the
     /// follower is. If a request was lost, the consistency check fails and shows this.
     /// </summary>
-    public void BeginRound(RaftState state, Turn turn)
+    public void BeginRound(RaftState state, RaftCall call)
     {
         Round++;
         foreach (Progress progress in _followers)
         {
-            if (state.Options.HeartbeatsOvertake && progress.HasBacklog(state, turn.Now) && !progress.KeepsLosingEntries(state))
+            if (state.Options.HeartbeatsOvertake && progress.HasBacklog(state, call.Now) && !progress.KeepsLosingEntries(state))
             {
-                if (Round > progress.AcknowledgedRound + MaxRoundsBehind && turn.Now < progress.HeartbeatDue) continue;
-                SendHeartbeat(state, progress, turn);
+                if (Round > progress.AcknowledgedRound + MaxRoundsBehind && call.Now < progress.HeartbeatDue) continue;
+                SendHeartbeat(state, progress, call);
             }
 
-            if (state.Options.HeartbeatsOvertake) progress.RoundSent(Round, turn.Now);
-            Send(state, progress, [], turn);
-            if (progress.LagsBehind(state.Log)) SendSnapshot(state, progress, turn);
+            if (state.Options.HeartbeatsOvertake) progress.RoundSent(Round, call.Now);
+            Send(state, progress, [], call);
+            if (progress.LagsBehind(state.Log)) SendSnapshot(state, progress, call);
         }
     }
 
-    public void SendEntriesToAll(RaftState state, Turn turn)
+    public void SendEntriesToAll(RaftState state, RaftCall call)
     {
         Entry[] batch = [];
-        foreach (Progress progress in _followers) SendEntries(state, progress, ref batch, turn);
+        foreach (Progress progress in _followers) SendEntries(state, progress, ref batch, call);
     }
 
-    public void SendEntries(RaftState state, Progress progress, Turn turn)
+    public void SendEntries(RaftState state, Progress progress, RaftCall call)
     {
         Entry[] batch = [];
-        SendEntries(state, progress, ref batch, turn);
+        SendEntries(state, progress, ref batch, call);
     }
 
     /// <summary>
     /// Sends the commit index to followers that no other message has informed. A follower can commit only what it was sent.
     /// </summary>
-    public void SendCommit(RaftState state, Turn turn)
+    public void SendCommit(RaftState state, RaftCall call)
     {
         foreach (Progress progress in _followers)
         {
             LogIndex committable = LogIndex.Smaller(state.Commit, progress.Next.Previous);
-            if (progress.Replicates && progress.SentCommit < committable) Send(state, progress, [], turn);
+            if (progress.Replicates && progress.SentCommit < committable) Send(state, progress, [], call);
         }
     }
 
@@ -158,24 +158,24 @@ internal sealed class Replication
         return best;
     }
 
-    private void SendHeartbeat(RaftState state, Progress progress, Turn turn)
+    private void SendHeartbeat(RaftState state, Progress progress, RaftCall call)
     {
         LogPosition match = progress.Match < state.Log.Base.Index ? LogPosition.Start : state.Log.PositionAt(progress.Match);
-        turn.Send(new Heartbeat(state.Id, progress.Id, state.Term, match, state.Commit, Round));
-        progress.HeartbeatDue = turn.Now + (state.Options.EffectiveHeartbeatInterval / 2);
+        call.Send(new Heartbeat(state.Id, progress.Id, state.Term, match, state.Commit, Round));
+        progress.HeartbeatDue = call.Now + (state.Options.EffectiveHeartbeatInterval / 2);
     }
 
     /// <summary>Sends entries. Followers at the same position, which is the usual case, share one array.</summary>
-    private void SendEntries(RaftState state, Progress progress, ref Entry[] batch, Turn turn)
+    private void SendEntries(RaftState state, Progress progress, ref Entry[] batch, RaftCall call)
     {
-        if (progress.LagsBehind(state.Log)) SendSnapshot(state, progress, turn);
+        if (progress.LagsBehind(state.Log)) SendSnapshot(state, progress, call);
         else
         {
             while (progress.Next <= state.Log.Last.Index && progress.MaySend(state.Options))
             {
                 if (batch.Length == 0 || batch[0].Index != progress.Next)
                     batch = state.Log.From(progress.Next, state.Options.MaxAppendBytes);
-                Send(state, progress, batch, turn);
+                Send(state, progress, batch, call);
             }
         }
     }
@@ -185,12 +185,12 @@ internal sealed class Replication
     /// position is the snapshot's end. The follower accepts that position once it has the snapshot, even if its response
     /// to the snapshot was lost.
     /// </summary>
-    private void Send(RaftState state, Progress progress, Entry[] entries, Turn turn)
+    private void Send(RaftState state, Progress progress, Entry[] entries, RaftCall call)
     {
         LogPosition previous = progress.LagsBehind(state.Log)
             ? state.Snapshot.Last
             : state.Log.PositionAt(progress.Next.Previous);
-        turn.Send(new AppendRequest(state.Id, progress.Id, state.Term, previous, entries, state.Commit, Round));
+        call.Send(new AppendRequest(state.Id, progress.Id, state.Term, previous, entries, state.Commit, Round));
         progress.Sent(entries, state.Commit, Round);
     }
 
@@ -198,11 +198,11 @@ internal sealed class Replication
     /// Sends a snapshot, only one at a time to each follower. If the follower has been silent for an election timeout,
     /// the snapshot may be lost, and is sent again.
     /// </summary>
-    private void SendSnapshot(RaftState state, Progress progress, Turn turn)
+    private void SendSnapshot(RaftState state, Progress progress, RaftCall call)
     {
-        if (turn.Now < progress.SnapshotDue) return;
+        if (call.Now < progress.SnapshotDue) return;
 
-        turn.Send(new InstallSnapshot(state.Id, progress.Id, state.Term, state.Snapshot, Round));
-        progress.SnapshotSent(due: turn.Now + state.Options.ElectionTimeoutMax);
+        call.Send(new InstallSnapshot(state.Id, progress.Id, state.Term, state.Snapshot, Round));
+        progress.SnapshotSent(due: call.Now + state.Options.ElectionTimeoutMax);
     }
 }

@@ -22,11 +22,11 @@ internal abstract class RoleState
     /// Handles a message of the current term. Votes are handled in <see cref="Voting"/>, in the same way for all
     /// roles.
     /// </summary>
-    public abstract RoleState Step(RaftState state, Message message, Turn turn);
+    public abstract RoleState Step(RaftState state, Message message, RaftCall call);
 
-    public abstract RoleState Tick(RaftState state, Turn turn);
+    public abstract RoleState Tick(RaftState state, RaftCall call);
 
-    public virtual RoleState Written(RaftState state, Turn turn) => this;
+    public virtual RoleState Written(RaftState state, RaftCall call) => this;
 
     /// <inheritdoc cref="RaftNode.Stalled"/>
     public virtual void Stalled(TimeSpan stall)
@@ -38,15 +38,15 @@ internal abstract class RoleState
     {
     }
 
-    public virtual RoleState PeerRefused(RaftState state, NodeId peer, Turn turn) => this;
+    public virtual RoleState PeerRefused(RaftState state, NodeId peer, RaftCall call) => this;
 
     /// <summary>Whether this node knows a live leader, for which it holds back its vote.</summary>
     public virtual bool HasLeaderContact(RaftState state, MonotonicTime now) => false;
 
-    public virtual void Read(RaftState state, ReadId read, Turn turn) => turn.Effects.Reads.Add(new ReadOutcome(read, null));
+    public virtual void Read(RaftState state, ReadId read, RaftCall call) => call.Effects.Reads.Add(new ReadOutcome(read, null));
 
     /// <summary>Called when the role or its term ends, to give the driver all outstanding results.</summary>
-    public virtual void Leave(Turn turn)
+    public virtual void Leave(RaftCall call)
     {
     }
 }

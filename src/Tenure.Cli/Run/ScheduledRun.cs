@@ -51,8 +51,8 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
 
         async Task LeadAsync(Leadership leadership)
         {
-            JobTurn turn = new(election, job.Runner, (_, tick, _, end) => command.RunAsync(tick, leadership, end, stopping));
-            await turn.RunTicksAsync(services: null, leadership, stop.Token);
+            JobLeader leader = new(election, job.Runner, (_, tick, _, end) => command.RunAsync(tick, leadership, end, stopping));
+            await leader.RunTicksAsync(services: null, leadership, stop.Token);
             if (stop.IsCancellationRequested || election.Clock.IsWrong) return;
             if (job.HasFoundAlias)
                 throw new CommandFailedException($"'{election.Name}' has become another name of a job; start this command again");

@@ -160,10 +160,10 @@ internal static class CauseFinder
         // After a handover, the connections close only when the successor already leads.
         LogEvent[] closed = [.. scene.Before(Scene.Recently, PeerClosed, PeerRefused, NoLeader)
             .Where(found => found.Kind == NoLeader ? found.Error == ErrorKind.Unavailable : found.Other == scene.Who)
-            .Where(found => found.Time <= scene.Turn && !scene.WentOn(found) && !IsRepaired(scene, found))];
+            .Where(found => found.Time <= scene.EndedAt && !scene.WentOn(found) && !IsRepaired(scene, found))];
         bool wasClosedByLeader = !Clusters.StopsSilently(scene.Period.Election)
             && closed.Any(found => found.Kind == PeerRefused || found.Error == ErrorKind.Unavailable);
-        LogEvent[] restart = scene.Restart is { } again && (again.Time - scene.Turn).Duration() < Scene.LongestLease
+        LogEvent[] restart = scene.Restart is { } again && (again.Time - scene.EndedAt).Duration() < Scene.LongestLease
             ? [.. scene.Around(Scene.LongestLease, Started)
                 .Where(found => found.Speaker == scene.Who && (found.Time - again.Time).Duration() < Scene.NoticeTime)]
             : [];

@@ -37,7 +37,7 @@ internal sealed class Scene(Chronicle chronicle, LeadershipPeriod period)
     public LogEvent Onset { get; } = period.Onset!;
 
     /// <summary>When another led, or when this leadership ended without a successor.</summary>
-    public TimeSpan Turn { get; } = period.Until!.Value;
+    public TimeSpan EndedAt { get; } = period.Until!.Value;
 
     /// <summary>The line in which the former leader reports the end.</summary>
     public LogEvent? Notice { get; } = period.Notice;
@@ -50,7 +50,7 @@ internal sealed class Scene(Chronicle chronicle, LeadershipPeriod period)
         period.Next is { IsImplied: false } next && next.Who != Who && next.Start.Speaker != Who ? next.Start : null;
 
     /// <summary>Whether the former leader reported the end, or failing requests, as soon as a running process would.</summary>
-    public bool NoticedInTime => Notice?.Time <= Turn + NoticeTime || Failures().Any(found => found.Time <= Turn + NoticeTime);
+    public bool NoticedInTime => Notice?.Time <= EndedAt + NoticeTime || Failures().Any(found => found.Time <= EndedAt + NoticeTime);
 
     /// <summary>What the former leader writes after this time is about something else.</summary>
     private TimeSpan Limit => Notice?.Time + Recently ?? new[] { Onset.Time + LongestStall, period.Next?.Until + Recently }.Min()!.Value;
@@ -107,7 +107,7 @@ internal sealed class Scene(Chronicle chronicle, LeadershipPeriod period)
 
     /// <summary>How long a leader may be silent before it is replaced, if some line says so.</summary>
     public TimeSpan? Timeout() =>
-        chronicle.Of(IsCluster ? WaitTimeout : Expired).LastOrDefault(found => found.Time <= Turn + Unsharp)?.Duration;
+        chronicle.Of(IsCluster ? WaitTimeout : Expired).LastOrDefault(found => found.Time <= EndedAt + Unsharp)?.Duration;
 
     /// <summary>Whether the former leader's log has lines around this time, but none in it.</summary>
     public bool WasSilent(TimeSpan from, TimeSpan until) =>
@@ -122,7 +122,7 @@ internal sealed class Scene(Chronicle chronicle, LeadershipPeriod period)
     private IEnumerable<LogEvent> FailuresAfter(TimeSpan? renewal) => Own(RenewalFailed, Lost)
         .Where(found => Concerns(found) && !(found.Until < renewal))
         .Where(found => found.Kind == RenewalFailed || found.Error != ErrorKind.None || found.Reason == "deadline")
-        .Where(found => Notice is null ? found.Time <= Turn + NoticeTime : !IsAfter(found, Notice));
+        .Where(found => Notice is null ? found.Time <= EndedAt + NoticeTime : !IsAfter(found, Notice));
 
     /// <summary>Leaves out what precedes the leadership itself, such as the errors of a cluster that is starting.</summary>
     private IEnumerable<LogEvent> Between(TimeSpan from, TimeSpan until, EventKind[] kinds) => chronicle.Between(from, until)

@@ -20,7 +20,7 @@ internal sealed class ErrorLines
 
     private readonly Dictionary<(int Words, string Process), ErrorRow> _open = [];
     private List<ErrorRow> _rows = [];
-    private List<long> _turns = [];
+    private List<long> _changes = [];
 
     /// <summary>The row of the last error, and the last line that may continue it.</summary>
     private ErrorRow? _last;
@@ -74,11 +74,11 @@ internal sealed class ErrorLines
     }
 
     /// <summary>The leader may change at this line. What comes before and after it must not become one row.</summary>
-    public void Turn(long number)
+    public void NoteChange(long number)
     {
         _open.Clear();
-        if (_turns.Count == Limit) _turns = _turns[(Limit / 2)..];
-        _turns.Add(number);
+        if (_changes.Count == Limit) _changes = _changes[(Limit / 2)..];
+        _changes.Add(number);
     }
 
     /// <summary>Corrects the times of all rows so far.</summary>
@@ -92,7 +92,8 @@ internal sealed class ErrorLines
     {
         bool[] stays = new bool[Limit];
         long[] numbers = [.. _rows.Select(row => row.Line.Number)];
-        foreach (int found in _turns.TakeLast(Limit / (8 * Near)).Append(long.MaxValue).Select(turn => Array.BinarySearch(numbers, turn)))
+        IEnumerable<long> latest = _changes.TakeLast(Limit / (8 * Near)).Append(long.MaxValue);
+        foreach (int found in latest.Select(change => Array.BinarySearch(numbers, change)))
         {
             int at = found < 0 ? ~found : found;
             stays.AsSpan(Math.Max(0, at - Near)..Math.Min(Limit, at + Near)).Fill(true);

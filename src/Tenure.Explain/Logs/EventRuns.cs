@@ -29,7 +29,7 @@ internal sealed class EventRuns
     public void Add(LogEvent next)
     {
         // A change of the leader ends all rows: what comes before and after it must not become one.
-        if (IsTurn(next.Kind)) _open.Clear();
+        if (MayChangeLeader(next.Kind)) _open.Clear();
         Key key = new(next.Kind, next.Speaker, next.Who, next.Other, next.Election, next.Number, next.Error, RunKey(next));
         if (next.Kind == EventKind.WriteAccepted)
         {
@@ -78,7 +78,7 @@ internal sealed class EventRuns
         bool[] stays = new bool[Limit];
         for (int i = 0; i < Limit; i++)
         {
-            if (IsTurn(_events[i].Kind) || i == Limit - 1)
+            if (MayChangeLeader(_events[i].Kind) || i == Limit - 1)
                 stays.AsSpan(Math.Max(0, i - Near)..Math.Min(Limit, i + Near)).Fill(true);
         }
 
@@ -97,7 +97,7 @@ internal sealed class EventRuns
     };
 
     /// <summary>Whether an event changes who leads, or may.</summary>
-    public static bool IsTurn(EventKind kind) =>
+    public static bool MayChangeLeader(EventKind kind) =>
         kind is EventKind.Led or EventKind.Seen or EventKind.Lost or EventKind.Resigned or EventKind.Expired
             or EventKind.Removed or EventKind.Started or EventKind.Stopping or EventKind.PauseBegan or EventKind.PauseEnded
             or EventKind.Followed or EventKind.QuorumLost or EventKind.NoLeader or EventKind.Recovered or EventKind.Joined

@@ -315,8 +315,8 @@ internal sealed partial class LogFile
                 if (!found.IsOfReplica && name == found.Speaker && Pulses.ContainsKey(pod)) _servers[pod] = name;
             }
 
-            if (EventRuns.IsTurn(found.Kind)) _errors.Turn(number);
-            if (found.Kind is EventKind.Lost or EventKind.QuorumLost || (EventRuns.IsTurn(found.Kind) && !found.IsOfReplica))
+            if (EventRuns.MayChangeLeader(found.Kind)) _errors.NoteChange(number);
+            if (found.Kind is EventKind.Lost or EventKind.QuorumLost || (EventRuns.MayChangeLeader(found.Kind) && !found.IsOfReplica))
                 Recent.Keep(number);
             if (found.Kind != EventKind.Routine) _events.Add(found with { Time = time, Until = time, IsTimeInherited = stamp is null });
         }

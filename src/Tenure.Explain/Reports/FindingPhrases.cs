@@ -18,7 +18,7 @@ internal static class FindingPhrases
             $"{fault.Who} reported {fault.Name} in {Words.List(Shorten([.. fault.Elections], "more"))}{Period(fault, explanation)}",
         { Verdict.Cause: Cause.TwoLeaders } => $"{Elections(finding)} had two leaders at a time",
         { Verdict.Cause: Cause.OldToken } => $"The tokens of {Elections(finding)} did not rise",
-        { Change: { } change } => Turn(change, explanation),
+        { Change: { } change } => OfChange(change, explanation),
         _ => Losses(finding),
     };
 
@@ -79,7 +79,7 @@ internal static class FindingPhrases
     }
 
     /// <summary>Who followed whom, and in which election if there are several.</summary>
-    private static string Turn(Change change, Explanation explanation)
+    private static string OfChange(Change change, Explanation explanation)
     {
         LeadershipPeriod period = change.LeadershipPeriod;
         string place = explanation.HasSeveralElections && period.Election.Length > 0 ? $" in {period.Election}" : "";

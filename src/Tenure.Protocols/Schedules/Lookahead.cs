@@ -17,13 +17,13 @@ internal sealed class Lookahead(int minRuns)
 
     private const long Horizon = 500;
 
-    /// <summary>When the last turns have ended, at most <see cref="MaxJobs"/>.</summary>
+    /// <summary>When the last runs have ended, at most <see cref="MaxJobs"/>.</summary>
     private readonly Queue<long> _ends = [];
 
     private int _ahead;
     private bool _isRefilling;
 
-    public void OnTurnEnded(long now)
+    public void OnRunEnded(long now)
     {
         if (_ends.Count == MaxJobs) _ends.Dequeue();
         _ends.Enqueue(now);

@@ -31,7 +31,7 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         _hasLookahead = job.OtherJobs > 0 && Random.Chance(500);
         _dispatcher = new JobDispatcher(Election, site: this, new JobSetOptions { MaxConcurrentRuns = job.Slots }, Time, _hasLookahead)
         {
-            TurnBegan = (leadership, turn) => _ = WatchTurnAsync(leadership, turn),
+            LeadingBegan = (leadership, leading) => _ = WatchLeadingAsync(leadership, leading),
         };
     }
 
@@ -75,7 +75,7 @@ internal sealed class OnDemandReplica : ScheduleCandidate
             new(name, options, options.ToPlan(Election.Options), RunAsync);
     }
 
-    private async Task WatchTurnAsync(Leadership leadership, Task turn)
+    private async Task WatchLeadingAsync(Leadership leadership, Task leading)
     {
         JobKnowledge? known = _dispatcher.Find(leadership.Token.Scope)?.Known;
         bool isTakeover = known is { NeedsRaise: true } or { State.Last.Status: RunStatus.Running };
@@ -88,10 +88,10 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         {
             World.Reach("lease on demand");
             WatchLease(leadership, began: World.Scheduler.Now, needed: World.Scheduler.Now);
-            _ = CheckTurnAsync(leadership, turn);
+            _ = CheckLeadingAsync(leadership, leading);
         }
 
-        await turn.SuppressThrowing();
+        await leading.SuppressThrowing();
         if (!isTakeover) _turns--;
     }
 

@@ -25,7 +25,7 @@ internal sealed class PermanentReplica : ScheduleCandidate
         while (true)
         {
             await using (Leadership leadership = await Election.CampaignAsync(stopping))
-                await CheckTurnAsync(leadership, new JobTurn(Election, _job.Runner, WorkAsync).RunAsync(this, leadership, stopping));
+                await CheckLeadingAsync(leadership, new JobLeader(Election, _job.Runner, WorkAsync).RunAsync(this, leadership, stopping));
             await Task.Delay(Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)), Time, stopping);
         }
     }

@@ -92,7 +92,7 @@ internal abstract class ScheduleCandidate : ScheduleProcess, IWorkSite, IMultiEl
         if (_mustNotStart) World.Report("graceful-stop", $"{Name} starts {RunId.Of(run)} while it stops");
     }
 
-    /// <summary>Calls <see cref="CheckTurnAsync"/> in each leadership of the job, until the stop.</summary>
+    /// <summary>Calls <see cref="CheckLeadingAsync"/> in each leadership of the job, until the stop.</summary>
     protected abstract Task TakePartAsync(CancellationToken stopping);
 
     protected override async Task RunAsync()
@@ -111,13 +111,13 @@ internal abstract class ScheduleCandidate : ScheduleProcess, IWorkSite, IMultiEl
     }
 
     /// <summary>Checks a turn that has just begun, and returns after it.</summary>
-    protected async Task CheckTurnAsync(Leadership leadership, Task turn)
+    protected async Task CheckLeadingAsync(Leadership leadership, Task leading)
     {
         Publish(leadership);
         _leadership = leadership;
         _startSent = null;
         leadership.Lost.Register(() => Tasks.Start(() => _mustNotStart |= _leadership == leadership));
-        await turn.SuppressThrowing();
+        await leading.SuppressThrowing();
 
         World.Narrate($"{Name} ends its leadership: {leadership.LossReason ?? LossReason.Resigned}");
         bool couldRun = _startSent is { } sent && IsUndisturbedSince(sent) && leadership.Left > TimeSpan.Zero;

@@ -41,12 +41,13 @@ internal sealed class DataStep(string owner, string name, string version, TimeSp
         }
     }
 
-    public override async Task<WorkOutcome> ExecuteAsync(StepTurn turn)
+    public override async Task<WorkOutcome> ExecuteAsync(StepAttempt attempt)
     {
         // As for a job of a set, the owner's fence adds a row for this election, and its guards accept the token.
-        turn.Run.Leadership.Admit(new TokenOrigin(Owner, LeadsPerRun: true));
-        StepTransaction transaction = new(this, turn);
-        WorkOutcome outcome = await turn.Run.ExecuteAsync(turn.Hosted.WorkServices, (scope, lost) => RunAsync(scope, transaction, lost));
+        attempt.Run.Leadership.Admit(new TokenOrigin(Owner, LeadsPerRun: true));
+        StepTransaction transaction = new(this, attempt);
+        WorkOutcome outcome = await attempt.Run.ExecuteAsync(
+            attempt.Hosted.WorkServices, (scope, lost) => RunAsync(scope, transaction, lost));
         transaction.HasSucceeded = outcome is WorkOutcome.Returned;
         return outcome;
     }

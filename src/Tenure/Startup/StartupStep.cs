@@ -67,7 +67,7 @@ internal abstract class StartupStep
     public abstract Task<StepState> ReadAsync(HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken);
 
     /// <summary>Runs the user's code, unless the version has succeeded meanwhile, and stores its success.</summary>
-    public abstract Task<WorkOutcome> ExecuteAsync(StepTurn turn);
+    public abstract Task<WorkOutcome> ExecuteAsync(StepAttempt attempt);
 
     private static bool IsVersion(string text)
     {
@@ -85,4 +85,4 @@ internal readonly record struct StepState(bool IsDone, long HighestToken = 0);
 /// <param name="Candidate">The candidate in the step's election.</param>
 /// <param name="Run">Runs the user's code.</param>
 /// <param name="OnRunning">To be called before the user's code.</param>
-internal sealed record StepTurn(HostedElection Hosted, LeaderElection Candidate, WorkRun Run, Action OnRunning);
+internal sealed record StepAttempt(HostedElection Hosted, LeaderElection Candidate, WorkRun Run, Action OnRunning);

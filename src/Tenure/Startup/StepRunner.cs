@@ -10,7 +10,7 @@ namespace Tenure.Startup;
 internal sealed class StepRunner(HostedElection hosted, StartupStep step, CancellationToken stopping)
 {
     /// <summary>A step that itself ends its lease, for example by dropping the database, must not repeat for ever.</summary>
-    private const int MaxTurns = 3;
+    private const int MaxAttempts = 3;
 
     private static readonly TimeSpan ReminderInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LockPollInterval = TimeSpan.FromMilliseconds(20);
@@ -36,13 +36,13 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         {
             stopping.ThrowIfCancellationRequested();
             using MachineLock? amongTestHosts = await LockMachineAsync();
-            for (int turn = 1; !await TryRunAsync(); turn++)
+            for (int attempt = 1; !await TryRunAsync(); attempt++)
             {
-                if (turn == MaxTurns)
+                if (attempt == MaxAttempts)
                 {
                     throw new StartupStepException(
                         step,
-                        $"this replica lost the step's lease {MaxTurns} times. The step must not drop or lock the election's table. "
+                        $"this replica lost the step's lease {MaxAttempts} times. The step must not drop or lock the election's table. "
                         + "So remove any EnsureDeleted, and on SQLite give the election a file of its own.");
                 }
 
@@ -136,7 +136,7 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         using LeaderElection candidate = OpenCandidate(tokensAbove: state.HighestToken);
         await using Leadership leadership = await CampaignAsync(candidate, wait);
         await new DepositionNotice(candidate).WaitForFormerAsync(leadership, stopping);
-        return await TakeTurnAsync(candidate, leadership);
+        return await AttemptAsync(candidate, leadership);
     }
 
     private async Task<StepState> ReadAsync(TimeoutScope wait)
@@ -171,12 +171,12 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         }
     }
 
-    private async Task<bool> TakeTurnAsync(LeaderElection candidate, Leadership leadership)
+    private async Task<bool> AttemptAsync(LeaderElection candidate, Leadership leadership)
     {
         long? began = null;
         LeaderPolicy drain = new(candidate, leadership, hosted.Logger, stopping);
         using WorkRun run = new(candidate, leadership, drain, finishTime: null, stopping);
-        WorkOutcome outcome = await step.ExecuteAsync(new StepTurn(hosted, candidate, run, OnRunning));
+        WorkOutcome outcome = await step.ExecuteAsync(new StepAttempt(hosted, candidate, run, OnRunning));
         if (outcome is WorkOutcome.Returned)
         {
             if (began is null) hosted.Logger.StepAlreadyDone(step.Owner, step.Name, step.Version);

@@ -13,19 +13,19 @@ internal sealed class StepTransaction : IEffect
     private const string Method = "ExecuteOnceAtStartup";
 
     private readonly DataStep _step;
-    private readonly StepTurn _turn;
+    private readonly StepAttempt _attempt;
     private volatile InvalidOperationException? _refusal;
     private volatile bool _isWorking;
 
-    public StepTransaction(DataStep step, StepTurn turn)
+    public StepTransaction(DataStep step, StepAttempt attempt)
     {
         _step = step;
-        _turn = turn;
-        Leadership leadership = turn.Run.Leadership;
+        _attempt = attempt;
+        Leadership leadership = attempt.Run.Leadership;
         leadership.Token.Host(leadership).Features.GetOrAdd(this);
     }
 
-    public HostedElection Hosted => _turn.Hosted;
+    public HostedElection Hosted => _attempt.Hosted;
 
     public Features Features { get; } = new();
 
@@ -43,12 +43,12 @@ internal sealed class StepTransaction : IEffect
     /// <summary>Runs the work unless its version is stored. The caller commits.</summary>
     public async Task RunAsync(SqlFence fence, DbTransaction transaction, Func<Task> work, CancellationToken cancellationToken)
     {
-        FenceRow row = fence.Row(transaction.Connection!, _turn.Run.Leadership.Token, ownsTransaction: true);
+        FenceRow row = fence.Row(transaction.Connection!, _attempt.Run.Leadership.Token, ownsTransaction: true);
         PositionRows versions = new(row);
         string kind = KindOf(_step.Version!);
         if (!await TryClaimAsync(versions, transaction, kind, cancellationToken)) return;
         await row.ExecuteAsync(row.Table.Positions.BeginEffect, transaction);
-        _turn.OnRunning();
+        _attempt.OnRunning();
         await RunWorkAsync(work);
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfCannotCommit();

@@ -11,14 +11,14 @@ internal class UnfencedStep(
         HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken) =>
         new(Version is not null && await new VersionRecord(candidate).HasAsync(Version, cancellationToken));
 
-    public override Task<WorkOutcome> ExecuteAsync(StepTurn turn) => turn.Run.ExecuteAsync(async lost =>
+    public override Task<WorkOutcome> ExecuteAsync(StepAttempt attempt) => attempt.Run.ExecuteAsync(async lost =>
     {
-        LeaderElection candidate = turn.Candidate;
+        LeaderElection candidate = attempt.Candidate;
         RetryPolicy retries = new() { MaxTime = WaitTimeout };
-        if ((await candidate.Runtime.RetryAsync(token => ReadAsync(turn.Hosted, candidate, token), retries, lost)).IsDone) return;
+        if ((await candidate.Runtime.RetryAsync(token => ReadAsync(attempt.Hosted, candidate, token), retries, lost)).IsDone) return;
         ThrowIfOver();
-        turn.OnRunning();
-        await RunAsWithoutTenureAsync(turn.Hosted.Services, lost);
+        attempt.OnRunning();
+        await RunAsWithoutTenureAsync(attempt.Hosted.Services, lost);
 
         // Code that returns after its cancellation may have left out a part of its work.
         ThrowIfOver();
@@ -27,7 +27,7 @@ internal class UnfencedStep(
 
         void ThrowIfOver()
         {
-            if (turn.Run.IsCancelled || turn.Run.Leadership.Remaining == TimeSpan.Zero) throw new OperationCanceledException(lost);
+            if (attempt.Run.IsCancelled || attempt.Run.Leadership.Remaining == TimeSpan.Zero) throw new OperationCanceledException(lost);
         }
     });
 

@@ -118,7 +118,7 @@ public sealed class JobQueueTests
     private void BeginBurst(int runs, long endedAt, long plannedAt)
     {
         for (int job = 0; job < 100; job++) Plan($"{job}", plannedAt);
-        for (int run = 0; run < runs; run++) _lookahead.OnTurnEnded(endedAt);
+        for (int run = 0; run < runs; run++) _lookahead.OnRunEnded(endedAt);
         _queue.TryTakeSlot().ShouldBeTrue();
     }
 

@@ -62,8 +62,8 @@ internal sealed class SingleReplica(Shop shop, Release release, string name)
             while (true)
             {
                 await using Leadership leadership = await Election.CampaignAsync(stopping);
-                JobTurn turn = new(Election, job.Runner, (_, tick, _, lost) => WorkAsync(facts, tick, lost));
-                await turn.RunAsync(site: this, leadership, stopping);
+                JobLeader leader = new(Election, job.Runner, (_, tick, _, lost) => WorkAsync(facts, tick, lost));
+                await leader.RunAsync(site: this, leadership, stopping);
             }
         }
     }

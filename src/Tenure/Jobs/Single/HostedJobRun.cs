@@ -14,7 +14,7 @@ internal sealed class HostedJobRun(
         {
             await _job.FollowRenameAsync(stopping);
             if (_job.Candidate != hosted.Election) await LeadFirstElectionAsync(leadership, stopping);
-            else await new JobTurn(_job.Candidate, _job.Runner, work).RunTicksAsync(services, leadership, stopping);
+            else await new JobLeader(_job.Candidate, _job.Runner, work).RunTicksAsync(services, leadership, stopping);
         }
         while (_job.HasFoundAlias);
 
@@ -33,7 +33,7 @@ internal sealed class HostedJobRun(
 
         // Otherwise a run that hangs would keep the other replicas from campaigning for the lost lease.
         await using CancellationTokenRegistration lost = leadership.Lost.Register(GiveUpOuter);
-        WorkOutcome outcome = await new JobTurn(first, _job.Runner, work) { IsNested = true }.RunAsync(hosted, leadership, stopping);
+        WorkOutcome outcome = await new JobLeader(first, _job.Runner, work) { IsNested = true }.RunAsync(hosted, leadership, stopping);
         if (outcome is WorkOutcome.Refused or WorkOutcome.Failed) ExceptionDispatchInfo.Throw(outcome.Thrown!);
         if (!_job.HasFoundAlias) GiveUpOuter();
 

@@ -116,7 +116,7 @@ internal sealed partial class JobDispatcher
         lock (_gate)
         {
             if (hasRun) _lastRunEnded = now;
-            if (countsForLookahead) _lookahead.OnTurnEnded(now);
+            if (countsForLookahead) _lookahead.OnRunEnded(now);
             if (_ready is [var first, ..])
             {
                 _ready.RemoveAt(0);

@@ -70,8 +70,8 @@ internal sealed partial class JobDispatcher
     /// <summary>Completes when the stop begins.</summary>
     public Task Stopping => _stopping.Task;
 
-    /// <summary>Shows the simulator each leadership, with the task of its turn.</summary>
-    public Action<Leadership, Task>? TurnBegan { get; init; }
+    /// <summary>Shows the simulator each leadership, with the task of its <see cref="JobLeader"/>.</summary>
+    public Action<Leadership, Task>? LeadingBegan { get; init; }
 
     public long Now => Timetable.Now(Clock);
 

@@ -59,7 +59,7 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
             if (_record.HasLeftDuringRun) await FenceLastRunAsync(stopping);
 
             // A read looks at the lease too, because no slot may become free for the visit that would stand by.
-            if (_record.NeedsLease && !(_mayLead && IsHeldBack)) failure = await TakeTurnAsync(stopping);
+            if (_record.NeedsLease && !(_mayLead && IsHeldBack)) failure = await WinAndLeadAsync(stopping);
 
             // A read does not show that a campaign or a fence works again.
             bool stillWaits = _record.NeedsLease && !_mayLead;
@@ -100,7 +100,7 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
     private void SetFailure(ElectionProblem? failure) => _record.Known = _record.Known with { Failure = failure };
 
     /// <summary>Returns why the leadership could not do its work, or null.</summary>
-    private async Task<ElectionProblem?> TakeTurnAsync(CancellationToken stopping)
+    private async Task<ElectionProblem?> WinAndLeadAsync(CancellationToken stopping)
     {
         LeaderElection candidate = Candidate = _record.Candidate;
         await using Leadership? leadership = await TryWinAsync(stopping);

@@ -33,7 +33,7 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
 
     /// <summary>Serves the requests. It never throws.</summary>
     /// <param name="leader">The first read continues from what the leader knows by then.</param>
-    /// <param name="over">The leadership's turn has ended. A read in progress goes on, so that it reports what it has stored.</param>
+    /// <param name="over">The visit has stopped leading. A read in progress goes on, so that it reports what it has stored.</param>
     /// <param name="stopping">Also ends that read.</param>
     public async Task RunAsync(RecordSync leader, CancellationToken over, CancellationToken stopping)
     {

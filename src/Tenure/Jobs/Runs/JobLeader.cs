@@ -12,7 +12,7 @@ namespace Tenure.Jobs;
 /// <param name="election">The job's candidate.</param>
 /// <param name="runner">Decides which ticks run.</param>
 /// <param name="work">Runs one tick. Where there are no scopes, it must not use the services.</param>
-internal sealed class JobTurn(
+internal sealed class JobLeader(
     LeaderElection election, ScheduleRunner runner, Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> work)
     : IEndPolicy
 {

@@ -1,7 +1,7 @@
 namespace Tenure.Raft;
 
 /// <summary>One call into a node: when it happens, and the buffer that takes its effects.</summary>
-internal readonly record struct Turn(MonotonicTime Now, Effects Effects)
+internal readonly record struct RaftCall(MonotonicTime Now, Effects Effects)
 {
     public void Send(Message message) => Send(message, WriteId.None);
 

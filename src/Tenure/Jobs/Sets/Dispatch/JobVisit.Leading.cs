@@ -6,9 +6,9 @@ namespace Tenure.Jobs;
 internal sealed partial class JobVisit : IScheduleOwner
 {
     /// <summary>After this time, the leader of a job that is always due gives the other replicas a turn.</summary>
-    private static readonly TimeSpan MaxTurn = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxLeadership = TimeSpan.FromSeconds(10);
 
-    private long _turnBegan;
+    private long _leadingSince;
     private long _idleUntil;
 
     /// <summary>Until when the leader has nothing to do; 0 unless it leads.</summary>
@@ -40,7 +40,8 @@ internal sealed partial class JobVisit : IScheduleOwner
         if (_record.Known.NeedsRaise) _record.Known = _record.Known with { NeedsRaise = false };
         bool isRunning = state.Last is { Status: RunStatus.Running };
         _slot.HasServedRun |= isRunning && state.Token == leadership.Token.Number;
-        bool mustMakeRoom = dispatcher.HasWaiting || _slot.IsForCrashRetry || Runtime.Time.GetElapsedTime(_turnBegan) > MaxTurn;
+        bool mustMakeRoom =
+            dispatcher.HasWaiting || _slot.IsForCrashRetry || Runtime.Time.GetElapsedTime(_leadingSince) > MaxLeadership;
         bool hasHadTurn = _slot.HasServedRun && !isRunning && mustMakeRoom;
 
         // Without a slot, the leader only stores that the former one's run was interrupted.
@@ -65,7 +66,7 @@ internal sealed partial class JobVisit : IScheduleOwner
 
     private async Task LeadAsync(Leadership leadership, CancellationToken stopping)
     {
-        _turnBegan = Runtime.Time.GetTimestamp();
+        _leadingSince = Runtime.Time.GetTimestamp();
         SchedulePlan plan = _record.Known.Rules!.Plan;
         ScheduleRunner runner = new(this, _record.Candidate, job.Definition.Options, dispatcher.Clock, logger: null, plan)
         {
@@ -77,10 +78,10 @@ internal sealed partial class JobVisit : IScheduleOwner
         try
         {
             leadership.Admit(new TokenOrigin(dispatcher.Set.Name, LeadsPerRun: true) { IsInBurst = _slot.State == SlotState.Ahead });
-            JobTurn turn = new(_record.Candidate, runner, job.Definition.Work) { SharedFailures = dispatcher.Set.Context.Failures };
-            Task turning = turn.RunAsync(dispatcher.Site, leadership, stopping);
-            dispatcher.TurnBegan?.Invoke(leadership, turning);
-            await turning;
+            JobLeader leader = new(_record.Candidate, runner, job.Definition.Work) { SharedFailures = dispatcher.Set.Context.Failures };
+            Task leading = leader.RunAsync(dispatcher.Site, leadership, stopping);
+            dispatcher.LeadingBegan?.Invoke(leadership, leading);
+            await leading;
         }
         finally
         {
