@@ -10,7 +10,7 @@ using Tenure.Explain.Logs;
 
 namespace Tenure.Explain.Reports;
 
-/// <summary>Writes an explanation for programs. docs/cli/explain.md lists the fields.</summary>
+/// <summary>Writes an explanation for programs. docs/reference/command.md lists the fields.</summary>
 internal static class JsonReport
 {
     /// <summary>So many kinds of errors are listed for each finding, and besides them.</summary>

@@ -5,7 +5,7 @@ using Tenure.Explain.Code.Gaps;
 
 namespace Tenure.Explain.Code.Reports;
 
-/// <summary>Writes findings for programs. docs/cli/explain-code.md lists the fields.</summary>
+/// <summary>Writes findings for programs. docs/reference/command.md lists the fields.</summary>
 internal static class CodeJson
 {
     private static readonly JsonSerializerOptions Readable = new()

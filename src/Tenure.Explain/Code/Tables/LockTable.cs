@@ -2,7 +2,7 @@ using Tenure.Explain.Code.Text;
 
 namespace Tenure.Explain.Code.Tables;
 
-/// <summary>The libraries whose locks and elections we know. docs/cli/explain-code.md lists them.</summary>
+/// <summary>The libraries whose locks and elections we know. docs/reference/command.md lists them.</summary>
 internal static class LockTable
 {
     private static readonly LockLibrary[] Go =
