@@ -18,7 +18,7 @@ public static class KubernetesLeaderElectionBuilderExtensions
 
     /// <summary>
     /// Uses the Lease that a section of a configuration describes. The keys are the properties of
-    /// <see cref="KubernetesOptions"/>. Write durations as 00:00:30. The host does not start if the section does not
+    /// <see cref="KubernetesOptions"/>. Write durations as 30s or 5m. The host does not start if the section does not
     /// exist, a key is unknown or a value cannot be read.
     /// </summary>
     public static LeaderElectionBuilder UseKubernetes(this LeaderElectionBuilder builder, IConfiguration configuration) =>

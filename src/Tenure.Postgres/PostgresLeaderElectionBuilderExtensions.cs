@@ -45,7 +45,7 @@ public static class PostgresLeaderElectionBuilderExtensions
 
     /// <summary>
     /// Uses the database and the table that a section of a configuration describes. The keys are the properties of
-    /// <see cref="PostgresOptions"/>. Write durations as 00:00:30. The host does not start if the section does not
+    /// <see cref="PostgresOptions"/>. Write durations as 30s or 5m. The host does not start if the section does not
     /// exist, a key is unknown or a value cannot be read. New connections use the credentials that the configuration
     /// has at that time.
     /// </summary>

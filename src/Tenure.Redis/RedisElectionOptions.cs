@@ -63,7 +63,7 @@ public sealed class RedisElectionOptions : RecordElectionOptions, IServiceOption
 
     string IOptionTable.ProblemOfValue(IConfigurationSection section, Setting row) => section.Value is null
         ? $"{section.Path} must be a single value."
-        : $"{section.Path}: '{section.Value}' must be {row.Syntax}.";
+        : $"{section.Path}: '{OneLine.Of(section.Value)}' must be {row.Syntax}.";
 
     /// <exception cref="OptionsValidationException">The section is missing, or a key or a value is wrong.</exception>
     internal void Read(string election, IConfiguration configuration)

@@ -68,7 +68,7 @@ internal static class CommonOptions
                 : ParseUrls(result, name, text, mayLackScheme: false, allowsAnyPort: true))],
     };
 
-    /// <summary>A whole number within limits. The unit is a word such as <c>seconds</c>.</summary>
+    /// <summary>A whole number within limits. The unit is a word such as <c>bytes</c>.</summary>
     public static Option<int> Number(string name, string description, int min, int max, int otherwise, string unit = "") => new(name)
     {
         Description = $"{description} [{min}-{max}{(unit.Length > 0 ? " " + unit : "")}]",
@@ -83,6 +83,10 @@ internal static class CommonOptions
             return otherwise;
         },
     };
+
+    /// <summary>A duration within limits, in whole seconds.</summary>
+    public static Option<int> Seconds(string name, string description, int min, int max, int otherwise) =>
+        TimeUnit.Seconds.Flag(name, description, min, max, otherwise);
 
     /// <summary>A whole number within limits that has no default.</summary>
     public static Option<int> OptionalNumber(string name, string description, int min, int max)

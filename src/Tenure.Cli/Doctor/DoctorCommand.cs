@@ -35,8 +35,8 @@ internal static class DoctorCommand
         {
             Description = "Also show the checks that passed, with their values, and why something was not checked.",
         };
-        Option<int> limit = CommonOptions.Number(
-            "--time-limit", "The timeout. After it, the results so far are reported.", 5, 600, DefaultLimit, "seconds");
+        Option<int> limit = CommonOptions.Seconds(
+            "--time-limit", "The timeout. After it, the results so far are reported.", 5, 600, DefaultLimit);
         Option<bool> json = CommonOptions.Json();
         var command = new Command("doctor", """
             Report the problems of a cluster, the most severe first. The exit code is 1 if there are any.

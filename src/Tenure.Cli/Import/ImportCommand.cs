@@ -22,8 +22,8 @@ internal static class ImportCommand
     public static Command Create()
     {
         Argument<string[]> where = BackupArguments.Create();
-        Option<int> quiet = CommonOptions.Number(
-            "--until-quiet", "Finish after this long without a change; by default with Ctrl+C.", 0, 3600, 0, "seconds");
+        Option<int> quiet = CommonOptions.Seconds(
+            "--until-quiet", "Finish after this long without a change; by default with Ctrl+C.", 0, 3600, 0);
         Option<bool> json = CommonOptions.Json();
         var command = new Command("import", """
             Copy the keys and leases of a running etcd to a file, for tenure restore. All revisions stay as they are.

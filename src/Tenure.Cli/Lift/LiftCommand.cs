@@ -33,8 +33,8 @@ internal static class LiftCommand
         Argument<string> election = CommonOptions.Election();
         Option<long> above = CommonOptions.TokenNumber("--above", "All later tokens are higher than this number.");
         above.Required = true;
-        Option<int> timeout = CommonOptions.Number(
-            "--timeout", "How long to wait for the current leadership to end.", 1, 86400, 60, "seconds");
+        Option<int> timeout = CommonOptions.Seconds(
+            "--timeout", "How long to wait for the current leadership to end.", 1, 86400, 60);
         Option<bool> json = CommonOptions.Json();
         var command = new Command("lift", About) { election, above, timeout, json };
         ElectionPlace.AddTo(command);

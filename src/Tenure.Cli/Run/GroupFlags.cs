@@ -17,13 +17,12 @@ internal static class GroupFlags
     private static readonly Option<int> AtMost = CommonOptions.OptionalNumber(
         "--at-most", "Run the command on at most this many candidates at a time.", 1, GroupLayout.MaxMembers);
 
-    private static readonly Option<int> SettleTime = CommonOptions.Number(
+    private static readonly Option<int> SettleTime = CommonOptions.Seconds(
         "--settle-time",
         "How long the members must be unchanged before partitions move to balance the load.",
         0,
         CommonOptions.MaxSeconds,
-        (int)new GroupOptions().SettleTime.TotalSeconds,
-        "seconds");
+        (int)new GroupOptions().SettleTime.TotalSeconds);
 
     /// <param name="excluded">The command's options that have no meaning in a group.</param>
     public static void AddTo(Command command, params Option[] excluded)

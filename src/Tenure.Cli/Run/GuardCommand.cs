@@ -13,7 +13,7 @@ internal static class GuardCommand
         var deadlines = new Option<string>("--deadlines") { Required = true };
         var verdict = new Option<string>("--verdict") { Required = true };
         var machineLock = new Option<string>("--lock") { Required = true };
-        Option<int> lease = CommonOptions.Number("--lease", "Milliseconds.", 0, int.MaxValue, 0);
+        Option<int> lease = TimeUnit.Milliseconds.Flag("--lease", "The lease duration.", 0, int.MaxValue, 0);
         var words = new Argument<string[]>("COMMAND") { Arity = ArgumentArity.OneOrMore };
         var command = new Command("guard", "Runs a command until a deadline.") { deadlines, verdict, machineLock, lease, words };
         command.Hidden = true;

@@ -68,8 +68,8 @@ internal static class RunCommand
             Description = "The command and its arguments. They come last, after --.",
             Arity = ArgumentArity.OneOrMore,
         };
-        Option<int> lease = CommonOptions.Number(
-            "--lease", "How long others wait for a silent leader before the next one leads.", 2, 3600, 10, "seconds");
+        Option<int> lease = CommonOptions.Seconds(
+            "--lease", "How long others wait for a silent leader before the next one leads.", 2, 3600, 10);
         Option<string> candidate = CandidateOption();
         Option<Preference> preference = PreferenceOption();
         Option<long> above = CommonOptions.TokenNumber(

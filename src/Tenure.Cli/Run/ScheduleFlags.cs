@@ -43,34 +43,32 @@ internal static class ScheduleFlags
     private static readonly Option<int> Attempts = CommonOptions.Number(
         "--attempts", "How often a tick may start if it fails or is interrupted.", 1, ScheduleOptions.MaxAttempts, Defaults.Attempts);
 
-    private static readonly Option<int> RetryDelay = CommonOptions.Number(
+    private static readonly Option<int> RetryDelay = CommonOptions.Seconds(
         "--retry-delay",
         "The delay after a tick's first failed attempt. It doubles with each further one, up to an hour.",
         0,
         CommonOptions.MaxSeconds,
-        (int)Defaults.RetryDelay.TotalSeconds,
-        "seconds");
+        (int)Defaults.RetryDelay.TotalSeconds);
 
     private static readonly Option<bool> RetryUntilNextTick = new("--retry-until-next-tick")
     {
         Description = "Give a failed tick no further attempt once the next tick is due.",
     };
 
-    private static readonly Option<int> Timeout = CommonOptions.Number(
+    private static readonly Option<int> Timeout = CommonOptions.Seconds(
         "--timeout",
         "How long a run may take; 0 for no limit. Then it gets SIGTERM and later SIGKILL, and has failed.",
         0,
         (int)TimeSpan.FromDays(30).TotalSeconds,
-        0,
-        "seconds");
+        0);
 
     private static readonly Option<bool> SkipWhileRunning = new("--skip-while-running")
     {
         Description = "Skip a tick that comes during a run. By default it waits for the end of the run.",
     };
 
-    private static readonly Option<int> Jitter = CommonOptions.Number(
-        "--jitter", "The longest random delay of a tick's start.", 0, CommonOptions.MaxSeconds, 0, "seconds");
+    private static readonly Option<int> Jitter = CommonOptions.Seconds(
+        "--jitter", "The longest random delay of a tick's start.", 0, CommonOptions.MaxSeconds, 0);
 
     private static readonly Option<int> HistoryLength = CommonOptions.Number(
         "--history-length",
@@ -79,13 +77,12 @@ internal static class ScheduleFlags
         ScheduleOptions.MaxHistory,
         Defaults.HistoryLength);
 
-    private static readonly Option<int> DrainTimeout = CommonOptions.Number(
+    private static readonly Option<int> DrainTimeout = CommonOptions.Seconds(
         "--drain-timeout",
         "How long a run may continue after a signal to stop, after a preferred candidate has arrived, or when its partition moves.",
         0,
         CommonOptions.MaxSeconds,
-        (int)new LeaderElectionOptions().DrainTimeout.TotalSeconds,
-        "seconds");
+        (int)new LeaderElectionOptions().DrainTimeout.TotalSeconds);
 
     public static void AddTo(Command command)
     {

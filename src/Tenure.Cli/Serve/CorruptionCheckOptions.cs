@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Tenure.Cli.Parsing;
 using Tenure.Node.Integrity;
-using Tenure.Server;
 
 namespace Tenure.Cli.Serve;
 
@@ -49,7 +48,7 @@ internal sealed class CorruptionCheckOptions
         CustomParser = result =>
         {
             string text = CommonOptions.Text(result);
-            if (!GoTime.TryParse(text, out TimeSpan time) || (time != TimeSpan.Zero && time < MinInterval))
+            if (!DurationUnits.TryParse(text, out TimeSpan time) || (time != TimeSpan.Zero && time < MinInterval))
                 result.AddError($"{name} '{text}': it must be 0, or a time of at least 100ms, such as 5m");
             return time;
         },

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Tenure.Cli.Parsing;
-using Tenure.Server;
 using Tenure.Server.Connections;
 
 namespace Tenure.Cli.Serve;
@@ -41,7 +40,7 @@ internal sealed class KeepAliveOptions
         CustomParser = result =>
         {
             string text = CommonOptions.Text(result);
-            if (!GoTime.TryParse(text.TrimStart('-'), out TimeSpan time))
+            if (!DurationUnits.TryParse(text.TrimStart('-'), out TimeSpan time))
                 result.AddError($"{name} '{text}': it must be a time such as 30s or 2h");
             return text.StartsWith('-') ? -time : time;
         },

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Tenure.Cli.Parsing;
-using Tenure.Server;
 
 namespace Tenure.Cli.Serve;
 
@@ -19,7 +18,7 @@ internal sealed class LeaseCheckpointOptions
         CustomParser = result =>
         {
             string text = CommonOptions.Text(result);
-            if (!GoTime.TryParse(text, out TimeSpan time) || time < TimeSpan.FromSeconds(1))
+            if (!DurationUnits.TryParse(text, out TimeSpan time) || time < TimeSpan.FromSeconds(1))
                 result.AddError($"{Flag} '{text}': it must be a time of at least 1s, such as 5m");
             return time;
         },

@@ -90,7 +90,7 @@ internal sealed class MaintenanceOptions
             return isNumber
                 ? new RevisionCompaction(number)
                 : throw Wrong($"{Retention} '{retention}': with --auto-compaction-mode revision, it must be a whole number of revisions");
-        return GoTime.TryParse(isNumber ? $"{number}h" : retention, out TimeSpan time)
+        return DurationUnits.TryParse(isNumber ? $"{number}h" : retention, out TimeSpan time)
             && (time == TimeSpan.Zero || time >= TimeSpan.FromMilliseconds(100))
             ? time > TimeSpan.Zero ? new PeriodicCompaction(time) : null
             : throw Wrong($"{Retention} '{retention}': it must be a number of hours, or a time such as 30m");
@@ -104,9 +104,9 @@ internal sealed class MaintenanceOptions
         CustomParser = result =>
         {
             string text = CommonOptions.Text(result);
-            if (!GoTime.TryParse(text, out TimeSpan time)
+            if (!DurationUnits.TryParse(text, out TimeSpan time)
                 || (time != TimeSpan.Zero && time < TimeSpan.FromMilliseconds(100)) || time > TimeSpan.FromDays(1))
-                result.AddError($"{name} '{text}': it must be a time from 100ms to 24h");
+                result.AddError($"{name} '{text}': it must be a time from 100ms to 24h, such as 5m");
             return time;
         },
     };

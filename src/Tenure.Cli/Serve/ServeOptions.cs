@@ -95,7 +95,7 @@ internal sealed class ServeOptions
     };
 
     private readonly Option<int> _authTokenTtl =
-        CommonOptions.Number("--auth-token-ttl", "How long a simple token stays valid while nobody uses it.", 1, 1_000_000, 300, "seconds");
+        CommonOptions.Seconds("--auth-token-ttl", "How long a simple token stays valid while nobody uses it.", 1, 1_000_000, 300);
 
     private readonly Option<string> _logLevel = new("--log-level")
     {

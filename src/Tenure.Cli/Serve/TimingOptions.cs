@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using System.Globalization;
 using Tenure.Cli.Parsing;
 using Tenure.Raft;
 
@@ -20,19 +19,18 @@ internal sealed class TimingOptions
     private const int DefaultHeartbeat = 100;
     private const int DefaultElection = 500;
 
-    private readonly Option<int> _heartbeat = CommonOptions.Number(
+    private readonly Option<int> _heartbeat = TimeUnit.Milliseconds.Flag(
         "--heartbeat-interval",
         "The time between two heartbeats of the leader; with --election-timeout auto, 25 by default.",
         1,
         10_000,
-        DefaultHeartbeat,
-        "milliseconds");
+        DefaultHeartbeat);
 
     private readonly Option<int> _election = new("--election-timeout")
     {
         Description = "The maximum time that a follower waits for a silent leader. The minimum is 3/5 of it. With auto, it follows "
             + $"measured delays, from five heartbeat intervals to 3 s. [{HeartbeatsPerTimeout}-{MaxElection} milliseconds]",
-        HelpName = "N|auto",
+        HelpName = "TIME|auto",
         DefaultValueFactory = _ => DefaultElection,
         CustomParser = ReadElection,
     };
@@ -57,10 +55,8 @@ internal sealed class TimingOptions
     {
         string text = CommonOptions.Text(result);
         if (text.Equals("auto", StringComparison.OrdinalIgnoreCase)) return Auto;
-        if (int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number)
-            && number is >= HeartbeatsPerTimeout and <= MaxElection) return number;
-        result.AddError($"--election-timeout '{text}': it must be a whole number of milliseconds "
-            + $"from {HeartbeatsPerTimeout} to {MaxElection}, or auto");
+        if (TimeUnit.Milliseconds.Count(text, HeartbeatsPerTimeout, MaxElection) is { } count) return count;
+        result.AddError($"--election-timeout '{text}': {TimeUnit.Milliseconds.Rule(HeartbeatsPerTimeout, MaxElection)}, or auto");
         return DefaultElection;
     }
 }

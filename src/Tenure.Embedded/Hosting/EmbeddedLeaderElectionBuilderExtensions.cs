@@ -24,7 +24,7 @@ public static class EmbeddedLeaderElectionBuilderExtensions
 
     /// <summary>
     /// Uses the cluster of which this process is a member. A section of a configuration describes the member. The keys
-    /// are the properties of <see cref="EmbeddedOptions"/>. Write durations as 00:00:30. The host does not start if the
+    /// are the properties of <see cref="EmbeddedOptions"/>. Write durations as 30s or 5m. The host does not start if the
     /// section does not exist, a key is unknown or a value cannot be read.
     /// </summary>
     public static LeaderElectionBuilder UseEmbedded(this LeaderElectionBuilder builder, IConfiguration configuration) =>

@@ -27,7 +27,7 @@ internal static class BenchCommand
         Option<string> loads = List(
             "--loads", "Connections x concurrent requests on each.", "CxR,…", "1x1,16x1,64x16",
             text => LoadShape.Parse(text) is not null, $"write CONNECTIONSxREQUESTS, such as 64x16, each from 1 to {LoadShape.Max}");
-        Option<int> duration = CommonOptions.Number("--duration", "The length of one round.", 1, 3600, 2, "seconds");
+        Option<int> duration = CommonOptions.Seconds("--duration", "The length of one round.", 1, 3600, 2);
         Option<int> rate = CommonOptions.OptionalNumber(
             "--rate", "Send this many requests per second; by default each response triggers the next request.", 1, 10_000_000);
         Option<int> keys = CommonOptions.Number("--keys", "Each request is for one of this many keys, at random.", 1, 10_000_000, 1);
@@ -64,9 +64,9 @@ internal static class BenchCommand
             "--stop", $"A shell command that stops the leader, whose URL is in ${FailoverBenchmark.LeaderVariable}.");
         Option<string> start = Shell("--start", "A shell command that brings that member back after each round.");
         Option<bool> move = new("--move") { Description = "Ask the leader to hand over. No member is stopped." };
-        Option<int> settle = CommonOptions.Number("--settle", "How long to write before each fault.", 0, 3600, 1, "seconds");
-        Option<int> timeout = CommonOptions.Number(
-            "--timeout", "How long to wait for a new leader, or for a member.", 1, 3600, 120, "seconds");
+        Option<int> settle = CommonOptions.Seconds("--settle", "How long to write before each fault.", 0, 3600, 1);
+        Option<int> timeout = CommonOptions.Seconds(
+            "--timeout", "How long to wait for a new leader, or for a member.", 1, 3600, 120);
         BenchFlags flags = new(defaultRounds: 1);
         Command command = flags.CreateCommand(
             "failover",

@@ -43,7 +43,7 @@ internal static class TokenFlag
         }
     }
 
-    private static TimeSpan Duration(string text) => GoTime.TryParse(text, out TimeSpan time) && time.TotalSeconds is >= 1 and <= 1e9
+    private static TimeSpan Duration(string text) => DurationUnits.TryParse(text, out TimeSpan time) && time.TotalSeconds is >= 1 and <= 1e9
         ? time
         : throw new FormatException($"ttl '{text}' must be a time of at least a second, such as 5m or 1h30m");
 }

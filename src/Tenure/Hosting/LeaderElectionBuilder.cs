@@ -44,7 +44,7 @@ public sealed partial class LeaderElectionBuilder
 
     /// <summary>
     /// Reads from a configuration how this process takes part: the keys are those of
-    /// <see cref="LeaderElectionOptions"/>. Write durations as 00:00:30. The host does not start if the section does
+    /// <see cref="LeaderElectionOptions"/>. Write durations as 30s or 5m. The host does not start if the section does
     /// not exist, a key is unknown or a value cannot be read.
     /// </summary>
     /// <param name="configuration">The election's own section.</param>

@@ -32,7 +32,7 @@ public static class ConsulLeaderElectionBuilderExtensions
 
     /// <summary>
     /// Uses the Consul agents that a section of a configuration describes. The keys are the properties of
-    /// <see cref="ConsulOptions"/>. Write durations as 00:00:30. The host does not start if the section does not exist,
+    /// <see cref="ConsulOptions"/>. Write durations as 30s or 5m. The host does not start if the section does not exist,
     /// a key is unknown or a value cannot be read.
     /// </summary>
     public static LeaderElectionBuilder UseConsul(this LeaderElectionBuilder builder, IConfiguration configuration) =>

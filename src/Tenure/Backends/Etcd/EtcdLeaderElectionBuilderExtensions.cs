@@ -31,7 +31,7 @@ public static class EtcdLeaderElectionBuilderExtensions
 
     /// <summary>
     /// Uses the cluster that a section of a configuration describes. The keys are the properties of
-    /// <see cref="EtcdOptions"/>. Write durations as 00:00:30. The host does not start if the section does not exist, a
+    /// <see cref="EtcdOptions"/>. Write durations as 30s or 5m. The host does not start if the section does not exist, a
     /// key is unknown or a value cannot be read.
     /// </summary>
     public static LeaderElectionBuilder UseEtcd(this LeaderElectionBuilder builder, IConfiguration configuration) =>

@@ -19,7 +19,7 @@ public static class LocalLeaderElectionBuilderExtensions
 
     /// <summary>
     /// Keeps the election in the directory that a section of a configuration names. The keys are the properties of
-    /// <see cref="LocalOptions"/>. Write durations as 00:00:30. The host does not start if the section does not exist,
+    /// <see cref="LocalOptions"/>. Write durations as 30s or 5m. The host does not start if the section does not exist,
     /// a key is unknown or a value cannot be read.
     /// </summary>
     public static LeaderElectionBuilder UseLocal(this LeaderElectionBuilder builder, IConfiguration configuration) =>

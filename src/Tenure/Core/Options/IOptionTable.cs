@@ -22,5 +22,5 @@ internal interface IOptionTable
 
     /// <summary>The sentence for a value that its row cannot read.</summary>
     string ProblemOfValue(IConfigurationSection section, Setting row) =>
-        $"{section.Path}: '{section.Value}' must be {row.Syntax}{row.Hint}.";
+        $"{section.Path}: '{OneLine.Of(section.Value ?? "")}' must be {row.Syntax}{row.Hint}.";
 }

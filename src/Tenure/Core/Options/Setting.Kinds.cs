@@ -43,10 +43,7 @@ internal abstract partial class Setting
 
     public static Setting<TimeSpan?> Duration(
         TimeSpan? value, Action<TimeSpan> set, [CallerArgumentExpression(nameof(value))] string key = "") =>
-        new(key, value, "a duration such as 00:00:30 for thirty seconds", Reader(set, TryParseDuration))
-        {
-            Hint = "; a number alone would be days",
-        };
+        new(key, value, "a duration with units, such as 30s, 5m or 1h30m, or as hh:mm:ss", Reader(set, TryParseDuration));
 
     public static Setting<T?> Choice<T>(
         T? value, Action<T> set, [CallerArgumentExpression(nameof(value))] string key = "")
@@ -81,8 +78,9 @@ internal abstract partial class Setting
     private static bool TryParseEndpoint(string text, [MaybeNullWhen(false)] out IPEndPoint value) =>
         IPEndPoint.TryParse(text, out value) && text.Contains(':', StringComparison.Ordinal);
 
+    /// <summary>The framework's parser would read a number alone as days.</summary>
     private static bool TryParseDuration(string text, out TimeSpan value) =>
-        TryParseInvariant(text, out value) && text.Contains(':', StringComparison.Ordinal);
+        text.Contains(':', StringComparison.Ordinal) ? TryParseInvariant(text, out value) : DurationUnits.TryParse(text.Trim(), out value);
 
     /// <summary>The framework's parser also accepts numbers and lists of names.</summary>
     private static bool TryParseName<T>(string text, out T value)

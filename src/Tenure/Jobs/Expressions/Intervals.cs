@@ -54,15 +54,11 @@ internal static partial class Intervals
 
     private static TimeSpan ParseLength(string text)
     {
-        Match units = Units().Match(text);
-        TimeSpan interval = TimeSpan.FromDays((int)Number("d"), (int)Number("h"), Number("m"), Number("s"));
-        return interval > TimeSpan.Zero && interval.TotalDays <= MaxDays
+        string withUnits = ClockForm().Replace(text, "0${days}d${hours}h${minutes}m${seconds}s");
+        bool isValid = DurationUnits.TryParse(withUnits, out TimeSpan interval) && interval.Ticks % TimeSpan.TicksPerSecond == 0;
+        return isValid && interval > TimeSpan.Zero && interval.TotalDays <= MaxDays
             ? interval
             : throw new FormatException($"needs an interval of whole seconds from 1s to {MaxDays}d, such as 90s, 5m or 1h30m");
-
-        long Number(string group) => units.Groups[group] is { Success: true } digits
-            ? long.Parse(digits.ValueSpan, CultureInfo.InvariantCulture)
-            : 0;
     }
 
     /// <summary>The result's kind is UTC if the text has an offset.</summary>
@@ -75,8 +71,7 @@ internal static partial class Intervals
             : throw new FormatException("needs a fixed start in whole seconds from 1970 to 2400, such as 2027-01-08T09:00");
     }
 
-    /// <summary>The second form is that of a <see cref="TimeSpan"/>, whose own parser reads 24:00:00 as 24 days.</summary>
-    [GeneratedRegex(@"^(?:(?<d>[0-9]{1,6})d)?(?:(?<h>[0-9]{1,6})h)?(?:(?<m>[0-9]{1,8})m)?(?:(?<s>[0-9]{1,9})s)?\z"
-        + @"|^(?:(?<d>[0-9]{1,6})\.)?(?<h>[0-9]{1,6}):(?<m>[0-5][0-9]):(?<s>[0-5][0-9])\z")]
-    private static partial Regex Units();
+    /// <summary>The form of a <see cref="TimeSpan"/>, whose own parser reads 24:00:00 as 24 days.</summary>
+    [GeneratedRegex(@"^(?:(?<days>[0-9]{1,6})\.)?(?<hours>[0-9]{1,6}):(?<minutes>[0-5][0-9]):(?<seconds>[0-5][0-9])\z")]
+    private static partial Regex ClockForm();
 }
