@@ -41,6 +41,31 @@ internal static class CommandLine
     /// <summary>A standard error that nobody reads must not keep the process from its end.</summary>
     public static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>The commands by their purpose, with the headings of the help.</summary>
+    public static readonly (string Title, IList<Command> Commands)[] Groups =
+    [
+        ("Commands to get started", [HelpCommand.Create(), DemoCommand.Create(), LearnCommand.Create(), DevCommand.Create()]),
+        ("Commands to run and control work", [
+            RunCommand.Create(), ScheduleCommand.Create(), PartitionsCommand.Create(), LeaderCommand.Create(), ObserveCommand.Create(),
+            ResignCommand.Create(), FenceCommand.Create()]),
+        ("Commands to diagnose and repair", [ExplainCommand.Create(), DoctorCommand.Create(), RepairCommand.Create(), LiftCommand.Create()]),
+        ("Commands to operate a cluster", [
+            ServeCommand.Create(), StatusCommand.Create(), MemberCommand.Create(), TransferCommand.Create(), BackupCommand.Create(),
+            RestoreCommand.Create(), ImportCommand.Create()]),
+        ("Commands to measure and simulate", [BenchCommand.Create(), SimulateCommand.Create(), CompareCommand.Create()]),
+    ];
+
+    private const string About = """
+        Leader election with fencing tokens: a cluster, its elections, and fences.
+
+        Examples:
+          tenure demo
+          tenure run relay -- ./relay
+          tenure run report --schedule '30 2 * * *' -- ./report
+          tenure leader relay
+          tenure help run
+        """;
+
     // Each command handles signals itself: a server hands over its leadership, `run` forwards signals, and the demo
     // cleans up.
     private static readonly InvocationConfiguration Invocation = new()
@@ -60,8 +85,6 @@ internal static class CommandLine
     // Commands share static options, and an option remembers every command that it was added to. So a new tree for each
     // parse would make each one slower than the last.
     private static readonly RootCommand Root = CreateRoot();
-
-    private static readonly Lock HelpGate = new();
 
     public static async Task<int> RunAsync(string[] arguments)
     {
@@ -110,25 +133,7 @@ internal static class CommandLine
         return parsed;
     }
 
-    /// <summary>
-    /// Returns the library's help text with one corrected line. The library cannot describe a command whose options
-    /// come before its last argument, with two dashes between them.
-    /// </summary>
-    public static string Help(ParseResult parsed)
-    {
-        using var text = new StringWriter();
-        lock (HelpGate)
-        {
-            // Subcommands are listed with only the first line of their descriptions. The rest is in their own help.
-            (Command, string?)[] listed = [.. parsed.CommandResult.Command.Subcommands.Select(each => (each, each.Description))];
-            foreach ((Command command, string? whole) in listed) command.Description = whole?.Split('\n')[0];
-            parsed.Invoke(new InvocationConfiguration { Output = text });
-            foreach ((Command command, string? whole) in listed) command.Description = whole;
-        }
-
-        return text.ToString()
-            .Replace("<ELECTION> <COMMAND>... [options]", "<ELECTION> [options] -- <COMMAND>...", StringComparison.Ordinal);
-    }
+    public static string Help(ParseResult parsed) => HelpText.ForConsole().Of(parsed.CommandResult.Command);
 
     /// <summary>Gives <c>--flag=</c> its empty value. The library would take the next argument, even if that is a flag.</summary>
     private static IEnumerable<string> WithEmptyValues(IReadOnlyList<string> arguments) => arguments
@@ -168,36 +173,12 @@ internal static class CommandLine
         }
     }
 
-    private static RootCommand CreateRoot() => new("Leader election with fencing tokens: a cluster, its elections, and fences.")
+    private static RootCommand CreateRoot()
     {
-        DemoCommand.Create(),
-        LearnCommand.Create(),
-        DevCommand.Create(),
-        ServeCommand.Create(),
-        RunCommand.Create(),
-        ScheduleCommand.Create(),
-        PartitionsCommand.Create(),
-        LeaderCommand.Create(),
-        ObserveCommand.Create(),
-        ResignCommand.Create(),
-        LiftCommand.Create(),
-        RepairCommand.Create(),
-        TransferCommand.Create(),
-        StatusCommand.Create(),
-        DoctorCommand.Create(),
-        BenchCommand.Create(),
-        MemberCommand.Create(),
-        BackupCommand.Create(),
-        RestoreCommand.Create(),
-        ImportCommand.Create(),
-        SimulateCommand.Create(),
-        CompareCommand.Create(),
-        ExplainCommand.Create(),
-        FenceCommand.Create(),
-        GuardCommand.Create(),
-        DemoWorkerCommand.Create(),
-        CompareLeaderCommand.Create(),
-    };
+        RootCommand root = new(About) { GuardCommand.Create(), DemoWorkerCommand.Create(), CompareLeaderCommand.Create() };
+        foreach (Command command in Groups.SelectMany(group => group.Commands)) root.Add(command);
+        return root;
+    }
 
     private static int Complain(string problem, int exitCode)
     {

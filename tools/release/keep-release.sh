@@ -144,8 +144,11 @@ service() {
 
 # flags COMMAND...: all flags of a command and of those below it, as its help lists them.
 flags() {
-    tenure "$@" --help | sed -n 's/^  \(-[^ ]*, \)*\(--[a-z-]*\).*/\2/p' | sed "s/^/$* /"
-    for below in $(tenure "$@" --help | sed -n '/^Commands:/,$s/^  \([a-z]*\) .*/\1/p'); do flags "$@" "$below"; done
+    {
+        tenure "$@" --help
+        case $(tenure "$@" --help) in *'`tenure help backends`'*) tenure help backends ;; esac
+    } | sed -n 's/^  \(-[^ ]*, \)*\(--[a-z-]*\).*/\2/p' | sed "s/^/$* /"
+    for below in $(tenure "$@" --help | sed -n '/^Commands/,$s/^  \([a-z]*\) .*/\1/p'); do flags "$@" "$below"; done
 }
 
 # Each log event with its number and its name.

@@ -10,9 +10,12 @@ namespace Tenure.Cli.Backends;
 /// </summary>
 internal sealed class ElectionPlace
 {
-    /// <summary>The common part of the help texts of all election commands.</summary>
+    /// <summary>The text of <c>tenure help backends</c>.</summary>
     public const string About = """
-        --backend chooses the service that holds the election. Each service has its own options and variables:
+        --backend chooses the service that holds the election. By default the other options decide.
+        Without them it is etcd if ETCDCTL_ENDPOINTS is set, and local otherwise.
+
+        Each backend has its own options and variables:
           local      --directory: a directory of this machine
           etcd       --endpoints URL,… or ETCDCTL_ENDPOINTS; also ETCDCTL_USER (NAME:PASSWORD), ETCDCTL_PASSWORD, ETCDCTL_CACERT,
                      ETCDCTL_CERT and ETCDCTL_KEY
@@ -61,9 +64,9 @@ internal sealed class ElectionPlace
 
     private static readonly Option<string?> Backend = new("--backend")
     {
-        Description = $"The backend for the election. By default the other options decide; without them it is {EtcdService.BackendName} if "
-            + $"${CommonOptions.EndpointsVariable} is set, and {LocalService.BackendName} otherwise.",
-        HelpName = string.Join('|', Services.Select(service => service.Name)),
+        Description = "Where the election is held. For the backends and their options, such as --endpoints and --connection, "
+            + "see `tenure help backends`.",
+        HelpName = "NAME",
         CustomParser = result =>
         {
             string text = CommonOptions.Text(result);
@@ -72,17 +75,19 @@ internal sealed class ElectionPlace
         },
     };
 
+    /// <summary>The options of all services. The help shows them on a page of their own.</summary>
+    public static IReadOnlyList<Option> Places { get; } = [.. Services.SelectMany(service => service.Where).Distinct()];
+
     /// <summary>Adds these options to a command, and checks that they belong to the same service.</summary>
     /// <param name="forAllServices">An option of one service that this command also accepts with the others.</param>
     public static void AddTo(Command command, Option? forAllServices = null)
     {
         command.Add(Backend);
-        Option[] places = [.. Services.SelectMany(service => service.Where).Distinct()];
-        foreach (Option place in places) command.Add(place);
+        foreach (Option place in Places) command.Add(place);
         command.Validators.Add(result =>
         {
             if (Of(result.GetResult) is not { } chosen) return;
-            IEnumerable<Option> others = places.Except(chosen.Where).Where(place => place != forAllServices);
+            IEnumerable<Option> others = Places.Except(chosen.Where).Where(place => place != forAllServices);
             foreach (Option other in others.Where(place => IsGiven(result.GetResult(place))))
                 result.AddError($"{other.Name} is for --backend {Users(other)}, but this election uses {chosen.Name}");
         });

@@ -15,7 +15,7 @@ internal static class LeaderCommand
     {
         Argument<string> election = CommonOptions.Election();
         Option<bool> json = CommonOptions.Json();
-        var command = new Command("leader", $"Show the leader of an election. The exit code is 1 if nobody leads.\n\n{ElectionPlace.About}")
+        var command = new Command("leader", "Show the leader of an election. The exit code is 1 if nobody leads.")
         {
             election, json,
         };

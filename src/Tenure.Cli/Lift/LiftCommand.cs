@@ -16,7 +16,7 @@ namespace Tenure.Cli.Lift;
 /// </summary>
 internal static class LiftCommand
 {
-    private const string About = $"""
+    private const string About = """
         Lift the tokens of an election above a number, after a move to another service or a restore.
 
         Pass the highest token that any fence of the election has seen:
@@ -24,8 +24,6 @@ internal static class LiftCommand
 
         The command joins the election, and waits for its turn. It deposes nobody, and never lowers a token.
         For a job set, it lifts the jobs that its replicas have stored. With SQL fences, `tenure repair` finds the numbers itself.
-
-        {ElectionPlace.About}
         """;
 
     public static Command Create()

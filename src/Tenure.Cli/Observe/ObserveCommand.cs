@@ -13,9 +13,7 @@ internal static class ObserveCommand
     {
         Argument<string> election = CommonOptions.Election();
         Option<bool> json = CommonOptions.Json();
-        var command = new Command(
-            "observe",
-            $"Show the leader of an election and every change, until Ctrl-C.\n\n{ElectionPlace.About}") { election, json };
+        var command = new Command("observe", "Show the leader of an election and every change, until Ctrl-C.") { election, json };
         ElectionPlace.AddTo(command);
         command.SetAction((parsed, cancellationToken) =>
             RunAsync(ElectionPlace.Of(parsed), parsed, parsed.GetValue(election)!, parsed.GetValue(json), cancellationToken));

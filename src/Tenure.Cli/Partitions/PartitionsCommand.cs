@@ -13,14 +13,12 @@ namespace Tenure.Cli.Partitions;
 /// <summary>Shows and controls a group of partitions.</summary>
 internal static class PartitionsCommand
 {
-    private const string About = $"""
+    private const string About = """
         Show who owns the partitions or names of a group, or drain a member, or add partitions.
 
         The group is one of `tenure run --partitions` or `--at-most`, or of a .NET program. Its name is that of its election.
         The exit code is 2 if there is no such group or member, or if the group refuses the change. It is 1 if the service does
         not respond, if the key of --key has no owner, or if the member of --drain keeps partitions.
-
-        {ElectionPlace.About}
         """;
 
     private static readonly Option<bool> Json = CommonOptions.Json();

@@ -10,7 +10,7 @@ namespace Tenure.Cli.Repair;
 /// <summary>Shows the plan of a repair, and applies it on request.</summary>
 internal static class RepairCommand
 {
-    private const string About = $"""
+    private const string About = """
         Compare elections, jobs and groups with their SQL fences, and repair them after a wrong clock, a restore or a move.
 
         It shows its plan, and changes something only with --apply:
@@ -19,8 +19,6 @@ internal static class RepairCommand
 
         Replicas may keep running. It never lowers a fence, and runs no tick again unless you ask for that.
         The exit code is 0 if nothing is left to repair, and 1 otherwise.
-
-        {ElectionPlace.About}
         """;
 
     private static readonly Argument<string[]> Names = new("NAME")

@@ -23,11 +23,10 @@ internal static class ResignCommand
     {
         Argument<string> election = CommonOptions.Election();
         Option<bool> json = CommonOptions.Json();
-        var command = new Command(
-            "resign", $"Revoke the current leadership of an election. The exit code is 1 if nobody leads.\n\n{ElectionPlace.About}")
-            {
-                election, Force, json,
-            };
+        var command = new Command("resign", "Revoke the current leadership of an election. The exit code is 1 if nobody leads.")
+        {
+            election, Force, json,
+        };
         ElectionPlace.AddTo(command);
         command.SetAction((parsed, cancellationToken) =>
             RunAsync(ElectionPlace.Of(parsed), parsed, parsed.GetValue(election)!, parsed.GetValue(json), cancellationToken));

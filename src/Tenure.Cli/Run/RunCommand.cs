@@ -12,52 +12,31 @@ namespace Tenure.Cli.Run;
 /// <summary>Runs a command only while this candidate leads.</summary>
 internal static class RunCommand
 {
-    private const string About = $"""
+    private const string About = """
         Run a command only while leading an election, continuously or on a schedule.
 
-        Write the options before -- and the command after it:
-          tenure run nightly --lease 5 -- ./report --all
-
-        The command runs in a process group of its own, with these variables in its environment:
-          TENURE_TOKEN     the number of the fencing token; `tenure fence put` reads it
-          TENURE_SCOPE     the election
-          TENURE_HOLDER    this candidate
-          TENURE_DEADLINE  the time until which the leadership was certain when the command started, in milliseconds of Unix
-                           time; the leadership is extended while the command runs
-          TENURE_LEDGER    the file of --ledger; `tenure fence put` writes to it, too
-
-        The exit code is that of the command, but 4 if the command had to stop because the leadership was lost:
-          If the lease cannot be renewed, the whole group gets SIGTERM, and SIGKILL before another candidate can lead. This
-          also happens if `tenure run` itself is killed or stopped.
-          If a preferred candidate waits, a standby's command gets SIGTERM and has 30 seconds to exit.
-        When the command exits for any reason, all processes that it started are killed. On Linux this includes processes that
-        have left the group (setsid).
-
-        With --schedule, `tenure run` replaces a crontab line on several machines. Each tick starts on one of them:
-          tenure run report --schedule '30 2 * * *' --time-zone Europe/Berlin -- ./report
-        It runs until it is stopped, also after a failed run or a lost leadership. The command also gets these variables:
-          TENURE_TICK      the planned instant, such as 2027-01-31T01:30:00Z
-          TENURE_ATTEMPT   the number of the attempt, from 1
-          TENURE_MANUAL    1 if an operator has requested the run, and otherwise 0
-          TENURE_RERUN     1 if it repeats a past tick at an operator's request, and otherwise 0
-        After Ctrl-C or SIGTERM no tick starts, and the present run may finish within --drain-timeout. A second signal
-        terminates the run, and a third one kills it. `tenure schedule` shows and controls the job.
-
-        With --partitions, all candidates form a group, and each one runs the command once for each partition that it owns:
+        Examples:
+          tenure run relay --lease 5s -- ./relay --all
+          tenure run report --schedule '30 2 * * *' -- ./report
           tenure run orders --partitions 16 -- ./consume
-        With --at-most, each candidate owns one partition at most. The command's TENURE_SCOPE is then such as orders/7, and:
-          TENURE_PARTITION the number of the partition, from 0
-        A command that exits restarts after a pause, with a higher token. When its partition moves, and after Ctrl-C or SIGTERM,
-        it gets SIGTERM and may finish within --drain-timeout. `tenure partitions` shows and controls the group.
+          tenure run nightly --no-wait --endpoints etcd:2379 -- ./backup
 
-        With --no-wait, `tenure run` skips the command if another candidate leads, as `flock -n` does. The exit code is then 5,
-        or the one of --conflict-exit-code. This is for cron. If the service does not respond, the exit code is 1.
+        If the leadership is lost, the command's process group gets SIGTERM, and
+        SIGKILL before another candidate can lead. The exit code is then 4, and
+        otherwise the command's. With --schedule, --partitions or --at-most,
+        `tenure run` goes on until it is stopped.
 
-        On one machine, the command starts only after all processes of a former leader's command have exited. These processes
-        hold a lock on a file. If some still run because their guard was killed too, `tenure run` reports them. After the time
-        of one lease it releases the leadership, and its exit code is 1.
-
-        {ElectionPlace.About}
+        The command gets these variables:
+          TENURE_TOKEN      the number of the fencing token, for `tenure fence put`
+          TENURE_SCOPE      the election, or a partition such as orders/7
+          TENURE_HOLDER     this candidate
+          TENURE_DEADLINE   the leadership lasts at least until this Unix time, in ms
+          TENURE_LEDGER     the file of --ledger
+          TENURE_TICK       the tick's planned time, such as 2027-01-31T01:30:00Z
+          TENURE_ATTEMPT    the number of the tick's attempt, from 1
+          TENURE_MANUAL     1 if an operator has requested the run, otherwise 0
+          TENURE_RERUN      1 if that run repeats a past tick, otherwise 0
+          TENURE_PARTITION  the number of the partition, from 0
         """;
 
     public static Command Create()

@@ -11,14 +11,12 @@ namespace Tenure.Cli.Schedules;
 /// <summary>Lists, shows and controls scheduled jobs.</summary>
 internal static class ScheduleCommand
 {
-    private const string About = $"""
+    private const string About = """
         List the scheduled jobs, or show and control one of them.
 
         A job is one of `tenure run --schedule`, or of AddJobs or RunOnSchedule in a .NET program.
         The exit code is 2 if there is no such job or it refuses the change, and 1 if the service does not respond or a
         job's record cannot be read.
-
-        {ElectionPlace.About}
         """;
 
     private static readonly Argument<string?> Job = new("JOB")

@@ -56,7 +56,7 @@ internal static class UsageProblem
     private static IEnumerable<string> Visible(IEnumerable<Symbol> symbols) =>
         symbols.Where(symbol => !symbol.Hidden).Select(symbol => symbol.Name);
 
-    private static string Path(Command command) => command is RootCommand
+    public static string Path(Command command) => command is RootCommand
         ? "tenure"
         : $"{Path(command.Parents.OfType<Command>().First())} {command.Name}";
 }
