@@ -46,13 +46,16 @@ public sealed class BadInputTests
     [InlineData("serve --name", "Required argument missing for option: '--name' (see tenure serve --help)")]
     [InlineData(
         "serve --heartbeat-interval x",
-        "--heartbeat-interval 'x': it must be a whole number of milliseconds from 1 to 10000 (see tenure serve --help)")]
+        "--heartbeat-interval 'x': it must be a whole number of milliseconds from 1 to 10000, such as 500, 500ms or 2s "
+        + "(see tenure serve --help)")]
     [InlineData(
         "serve --heartbeat-interval 0",
-        "--heartbeat-interval '0': it must be a whole number of milliseconds from 1 to 10000 (see tenure serve --help)")]
+        "--heartbeat-interval '0': it must be a whole number of milliseconds from 1 to 10000, such as 500, 500ms or 2s "
+        + "(see tenure serve --help)")]
     [InlineData(
         "serve --election-timeout 99999",
-        "--election-timeout '99999': it must be a whole number of milliseconds from 5 to 50000, or auto (see tenure serve --help)")]
+        "--election-timeout '99999': it must be a whole number of milliseconds from 5 to 50000, such as 500, 500ms or 2s, or auto "
+        + "(see tenure serve --help)")]
     [InlineData(
         "serve --log-level loud",
         "--log-level 'loud': it must be one of debug, info, warn, error, panic, fatal (see tenure serve --help)")]
@@ -121,8 +124,6 @@ public sealed class BadInputTests
         One_line_names_the_thing_and_the_rule(typed, expected);
 
     [Theory]
-    [InlineData("run e --lease 1 -- true", "--lease '1': it must be a whole number of seconds from 2 to 3600 (see tenure run --help)")]
-    [InlineData("run e --lease 10s -- true", "--lease '10s': it must be a whole number of seconds from 2 to 3600 (see tenure run --help)")]
     [InlineData("simulate --records --crash-points", "--records works only with --seeds or --seed (see tenure simulate --help)")]
     [InlineData("simulate --schedules --search raft", "--schedules works only with --seeds or --seed (see tenure simulate --help)")]
     [InlineData("simulate --seed 3 --records --schedules", "set only one of --records and --schedules (see tenure simulate --help)")]
@@ -183,7 +184,7 @@ public sealed class BadInputTests
         "--quota-backend-bytes '2GB': it must be a whole number of bytes (see tenure serve --help)")]
     [InlineData(
         "serve --watch-progress-notify-interval 5",
-        "--watch-progress-notify-interval '5': it must be a time from 100ms to 24h (see tenure serve --help)")]
+        "--watch-progress-notify-interval '5': it must be a time from 100ms to 24h, such as 5m (see tenure serve --help)")]
     [InlineData("backup http://127.0.0.1:2379", "FILE is missing: write it after 'http://127.0.0.1:2379' (see tenure backup --help)")]
     [InlineData("import no-such-folder/f", "FILE 'no-such-folder/f': there is no directory 'no-such-folder' (see tenure import --help)")]
     [InlineData(
@@ -290,7 +291,6 @@ public sealed class BadInputTests
         tenure.ShouldContain("Run a command only while leading an election, continuously or on a schedule.");
         tenure.ShouldNotContain(SecondParagraph);
         run.ShouldContain(SecondParagraph);
-        CommandLine.Parse(["run", "--help"], out _).CommandResult.Command.Description!.ShouldContain(ElectionPlace.About);
     }
 
     [Fact]

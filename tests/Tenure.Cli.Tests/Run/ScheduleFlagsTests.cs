@@ -24,7 +24,7 @@ public sealed class ScheduleFlagsTests
     [InlineData("run job --schedule @daily --time-zone Mars/Olympus -- true", "--time-zone 'Mars/Olympus' is not a time zone")]
     [InlineData("run job --schedule @daily --missed some -- true", "--missed 'some': it must be one of latest, all, none")]
     [InlineData("run job --schedule @daily --attempts 0 -- true", "--attempts '0': it must be a whole number from 1 to 1000")]
-    [InlineData("run job --schedule @daily --retry-delay 5m -- true", "--retry-delay '5m': it must be a whole number of seconds")]
+    [InlineData("run job --schedule @daily --retry-delay 5ms -- true", "--retry-delay '5ms': it must be a whole number of seconds")]
     [InlineData("run job --schedule @daily --no-wait -- true", "--no-wait and --schedule exclude each other")]
     [InlineData("run job --time-zone UTC -- true", "--time-zone works only with --schedule")]
     [InlineData("run job --attempts 3 -- true", "--attempts works only with --schedule")]

@@ -27,6 +27,16 @@ public sealed class ServeSettingsTests
     }
 
     [Fact]
+    public void A_duration_may_have_a_unit_in_a_variable_and_in_the_file()
+    {
+        using TempFolder folder = new();
+        File.WriteAllText(folder["f"], "election-timeout: 2s");
+
+        ReadWith("ETCD_ELECTION_TIMEOUT=2s").ToNodeOptions().ElectionTimeoutMax.ShouldBe(TimeSpan.FromSeconds(2));
+        Read("--config-file", folder["f"]).ToNodeOptions().ElectionTimeoutMax.ShouldBe(TimeSpan.FromSeconds(2));
+    }
+
+    [Fact]
     public void All_members_work_out_the_same_ids()
     {
         const string Cluster = "n0=http://127.0.0.1:2380,n1=http://127.0.0.1:2390";
@@ -124,8 +134,9 @@ public sealed class ServeSettingsTests
 
     [Theory]
     [InlineData(
-        "ETCD_HEARTBEAT_INTERVAL=100ms",
-        "ETCD_HEARTBEAT_INTERVAL '100ms': it must be a whole number of milliseconds from 1 to 10000 (see tenure serve --help)")]
+        "ETCD_HEARTBEAT_INTERVAL=100x",
+        "ETCD_HEARTBEAT_INTERVAL '100x': it must be a whole number of milliseconds from 1 to 10000, such as 500, 500ms or 2s "
+        + "(see tenure serve --help)")]
     [InlineData(
         "ETCD_LISTEN_CLIENT_URLS=a:1",
         "ETCD_LISTEN_CLIENT_URLS 'a:1': it must begin with http:// or https:// (see tenure serve --help)")]

@@ -238,11 +238,11 @@ public sealed class RegistrationTests
     [InlineData(
         "LeaseDuration",
         "30",
-        "Billing:LeaseDuration: '30' must be a duration such as 00:00:30 for thirty seconds; a number alone would be days.")]
+        "Billing:LeaseDuration: '30' must be a duration with units, such as 30s, 5m or 1h30m, or as hh:mm:ss.")]
     [InlineData(
         "DrainTimeout",
         "",
-        "Billing:DrainTimeout: '' must be a duration such as 00:00:30 for thirty seconds; a number alone would be days.")]
+        "Billing:DrainTimeout: '' must be a duration with units, such as 30s, 5m or 1h30m, or as hh:mm:ss.")]
     [InlineData("Preference", "1", "Billing:Preference: '1' must be one of None, Preferred, Standby.")]
     [InlineData("LeaseDurration", "00:00:30",
         "Billing:LeaseDurration is not an option of an election; there are CandidateId, Address, LeaseDuration, "

@@ -37,6 +37,7 @@ public sealed class TimetableTests
     [InlineData("0 0 29 2 *", "02-29 00:00:00")]
     [InlineData("@every 90s", "01-01 00:01:30")]
     [InlineData("@every 1h30m", "01-01 01:30:00")]
+    [InlineData("@every 1.5h", "01-01 01:30:00")]
     [InlineData("@every 00:05:00", "01-01 00:05:00")]
     [InlineData("@every 24:00:00", "01-02 00:00:00")]
     [InlineData("@every 1.00:00:00", "01-02 00:00:00")]
