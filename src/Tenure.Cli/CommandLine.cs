@@ -48,7 +48,8 @@ internal static class CommandLine
         ("Commands to run and control work", [
             RunCommand.Create(), ScheduleCommand.Create(), PartitionsCommand.Create(), LeaderCommand.Create(), ObserveCommand.Create(),
             ResignCommand.Create(), FenceCommand.Create()]),
-        ("Commands to diagnose and repair", [ExplainCommand.Create(), DoctorCommand.Create(), RepairCommand.Create(), LiftCommand.Create()]),
+        ("Commands to diagnose and repair", [
+            ExplainCommand.Create(), DoctorCommand.Create(), RepairCommand.Create(), LiftCommand.Create()]),
         ("Commands to operate a cluster", [
             ServeCommand.Create(), StatusCommand.Create(), MemberCommand.Create(), TransferCommand.Create(), BackupCommand.Create(),
             RestoreCommand.Create(), ImportCommand.Create()]),

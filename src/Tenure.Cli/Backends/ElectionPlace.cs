@@ -10,31 +10,31 @@ namespace Tenure.Cli.Backends;
 /// </summary>
 internal sealed class ElectionPlace
 {
-    /// <summary>The text of <c>tenure help backends</c>.</summary>
-    public const string About = """
-        --backend chooses the service that holds the election. By default the other options decide.
-        Without them it is etcd if ETCDCTL_ENDPOINTS is set, and local otherwise.
+    public const string About = "--backend chooses the service that holds the election. By default the other options decide. "
+        + $"Without them it is etcd if {CommonOptions.EndpointsVariable} is set, and local otherwise.";
 
-        Each backend has its own options and variables:
-          local      --directory: a directory of this machine
-          etcd       --endpoints URL,… or ETCDCTL_ENDPOINTS; also ETCDCTL_USER (NAME:PASSWORD), ETCDCTL_PASSWORD, ETCDCTL_CACERT,
-                     ETCDCTL_CERT and ETCDCTL_KEY
-          zookeeper  --endpoints HOST:PORT,…[/PATH]
-          postgres   --connection or TENURE_POSTGRES: Npgsql's connection string. Settings that it does not contain come from the
-                     variables of psql: PGHOST, PGDATABASE, PGUSER, PGPASSWORD, PGSSLMODE, … The password may also be in ~/.pgpass
-                     --schema and --table choose the table of elections
-          redis      --connection or TENURE_REDIS: a connection string of StackExchange.Redis, or a redis:// or
-                     rediss:// URL; also --key-prefix and --wait-if-missing. Valkey works too
-          mysql      --connection or TENURE_MYSQL: MySqlConnector's connection string, also for MariaDB; --table
-          sqlite     --connection or TENURE_SQLITE, such as "Data Source=elections.db"; --table
-          consul     --endpoints URL,… or CONSUL_HTTP_ADDR; also CONSUL_HTTP_TOKEN
-          kubernetes --kubeconfig, --context and --namespace; by default the settings of kubectl, or a pod's service account
-          embedded   --peers, --name and --data-dir: the processes of `tenure run` are the cluster, and there is no other service.
-                     It works as long as a majority of them runs, and only its members can ask who leads
-          azure-blobs --container, and --connection or AZURE_STORAGE_CONNECTION_STRING; --key-prefix
-          s3         --bucket and --key-prefix; for a store other than Amazon's --endpoints URL or AWS_ENDPOINT_URL.
-                     The region and the credentials are those of the AWS SDK: AWS_REGION, AWS_ACCESS_KEY_ID, …
-        """;
+    /// <summary>The options and variables of each service, for <c>tenure help backends</c>.</summary>
+    public static readonly (string Name, string Text)[] Summaries =
+    [
+        ("local", "--directory: a directory of this machine"),
+        ("etcd", "--endpoints URL,… or ETCDCTL_ENDPOINTS; also ETCDCTL_USER (NAME:PASSWORD), ETCDCTL_PASSWORD, ETCDCTL_CACERT, "
+            + "ETCDCTL_CERT and ETCDCTL_KEY"),
+        ("zookeeper", "--endpoints HOST:PORT,…[/PATH]"),
+        ("postgres", "--connection or TENURE_POSTGRES: Npgsql's connection string. Settings that it does not contain come from the "
+            + "variables of psql: PGHOST, PGDATABASE, PGUSER, PGPASSWORD, PGSSLMODE, … The password may also be in ~/.pgpass. "
+            + "--schema and --table choose the table of elections"),
+        ("redis", "--connection or TENURE_REDIS: a connection string of StackExchange.Redis, or a redis:// or rediss:// URL; "
+            + "also --key-prefix and --wait-if-missing. Valkey works too"),
+        ("mysql", "--connection or TENURE_MYSQL: MySqlConnector's connection string, also for MariaDB; --table"),
+        ("sqlite", "--connection or TENURE_SQLITE, such as \"Data Source=elections.db\"; --table"),
+        ("consul", "--endpoints URL,… or CONSUL_HTTP_ADDR; also CONSUL_HTTP_TOKEN"),
+        ("kubernetes", "--kubeconfig, --context and --namespace; by default the settings of kubectl, or a pod's service account"),
+        ("embedded", "--peers, --name and --data-dir: the processes of `tenure run` are the cluster, and there is no other service. "
+            + "It works as long as a majority of them runs, and only its members can ask who leads"),
+        ("azure-blobs", "--container, and --connection or AZURE_STORAGE_CONNECTION_STRING; --key-prefix"),
+        ("s3", "--bucket and --key-prefix; for a store other than Amazon's --endpoints URL or AWS_ENDPOINT_URL. "
+            + "The region and the credentials are those of the AWS SDK: AWS_REGION, AWS_ACCESS_KEY_ID, …"),
+    ];
 
     private static readonly Option<string[]> Endpoints = new("--endpoints")
     {

@@ -30,6 +30,7 @@ internal sealed class HelpText(int width)
     public string OfBackends()
     {
         AddProse(ElectionPlace.About);
+        AddSection("Backends", ElectionPlace.Summaries);
         AddSection("Options", ElectionPlace.Places.Select(Row));
         return Text();
     }
@@ -40,8 +41,8 @@ internal sealed class HelpText(int width)
         AddProse(command.Description ?? "");
         AddProse($"\nUsage:\n  {UsageOf(command)}");
         AddSection("Arguments", command.Arguments.Where(argument => !argument.Hidden).Select(Row));
-        foreach ((string title, IList<Command> commands) in command is RootCommand ? CommandLine.Groups : [("Commands", command.Subcommands)])
-            AddSection(title, commands.Where(each => !each.Hidden).Select(Row));
+        (string, IList<Command>)[] groups = command is RootCommand ? CommandLine.Groups : [("Commands", command.Subcommands)];
+        foreach ((string title, IList<Command> commands) in groups) AddSection(title, commands.Where(each => !each.Hidden).Select(Row));
         AddSection("Options", options.Where(option => option is not HelpOption).Select(Row).Append(("-h, --help", "Show this help.")));
         if (options.Any(option => option.HelpName?.Split('|')[0] == TimeUnit.HelpName)) AddProse($"\n{AboutTime}");
         return Text();
@@ -58,16 +59,15 @@ internal sealed class HelpText(int width)
 
     private static string UsageOf(Argument argument)
     {
-        string text = Label(argument) + (argument.Arity.MaximumNumberOfValues > 1 ? "..." : "");
+        string text = $"<{argument.Name}>" + (argument.Arity.MaximumNumberOfValues > 1 ? "..." : "");
         return argument.Arity.MinimumNumberOfValues == 0 ? $"[{text}]" : text;
     }
 
-    private static string Label(Argument argument) => $"<{argument.HelpName ?? argument.Name}>";
-
     private static (string, string) Row(Command command) => (command.Name, command.Description?.Split('\n')[0] ?? "");
 
-    private static (string, string) Row(Argument argument) =>
-        (Label(argument), argument.Description + Default(argument.HasDefaultValue ? argument.GetDefaultValue() : null));
+    private static (string, string) Row(Argument argument) => (
+        $"<{argument.HelpName ?? argument.Name}>",
+        argument.Description + Default(argument.HasDefaultValue ? argument.GetDefaultValue() : null));
 
     private static (string, string) Row(Option option)
     {
@@ -79,7 +79,7 @@ internal sealed class HelpText(int width)
 
     private static string Default(object? value)
     {
-        string? text = value is IList list ? string.Join(',', list.Cast<object>()) : Convert.ToString(value, CultureInfo.InvariantCulture);
+        string? text = value is IList list ? string.Join('|', list.Cast<object>()) : Convert.ToString(value, CultureInfo.InvariantCulture);
         return string.IsNullOrEmpty(text) ? "" : $" [default: {text}]";
     }
 
