@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Tests.Hosting;
 
-/// <summary>Durations that look like hours or seconds, and that .NET reads as days.</summary>
+/// <summary>Durations that look like hours or seconds, and that .NET reads as days or minutes.</summary>
 public sealed class MisleadingDurationTests : IDisposable
 {
     private const string OfDay = "'24:00:00' means 24 days. For 24 hours, write 1.00:00:00. To keep the days, write 24.00:00:00";
@@ -32,6 +32,21 @@ public sealed class MisleadingDurationTests : IDisposable
     }
 
     [Theory]
+    [InlineData("Election:LeaseDuration", "0:30", "30 minutes. For 30 seconds, write 00:00:30. To keep the minutes, write 00:30:00")]
+    [InlineData("Jobs:job:Timeout", "01:30", "90 minutes. For 90 seconds, write 00:01:30. To keep the minutes, write 01:30:00")]
+    [InlineData("Bound:SourceInterval", "0:05", "5 minutes. For 5 seconds, write 00:00:05. To keep the minutes, write 00:05:00")]
+    [InlineData("Election:LeaseDuration", "00:30:00", null)]
+    [InlineData("Election:LeaseDuration", "30m", null)]
+    [InlineData("Jobs:job:Jitter", "0:00", null)]
+    public async Task A_duration_without_seconds_gets_one_warning(string key, string text, string? meaning)
+    {
+        await StartAndStopAsync(key, text);
+
+        WrittenLedger.Read(_folder["log"]).Where(line => line.Text("event") == "DurationMeansMinutes").Select(line => line.Text("message"))
+            .ShouldBe(meaning is null ? [] : [$"Check the setting {key}: '{text}' means {meaning}"]);
+    }
+
+    [Theory]
     [InlineData("48:00:00", "Jobs:job:Timeout: '48:00:00' means 48 days. For 48 hours, write 2.00:00:00.")]
     [InlineData("24:00", "For 24 hours, write 1.00:00:00.")]
     [InlineData("36:30:00", "For 36 hours, write 1.12:30:00.")]
@@ -47,8 +62,8 @@ public sealed class MisleadingDurationTests : IDisposable
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddTenureLedger(_folder["log"]);
         ConfigurationManager settings = builder.Configuration;
-        settings.AddInMemoryCollection([new(key, text), new("Single:Expression", "@never")]);
-        builder.Services.AddLeaderElection("single").UseInMemory()
+        settings.AddInMemoryCollection([new(key, text), new("Single:Expression", "@never"), new("Election:RetryDelay", "00:00:05")]);
+        builder.Services.AddLeaderElection("single").UseInMemory().Configure(settings.GetSection("Election"))
             .RunOnSchedule(settings.GetSection("Single"), (_, _, _, _) => Task.CompletedTask);
         builder.Services.AddJobs("set", set => settings.Bind("Bound", set)).UseInMemory()
             .Add("job", "@never", (_, _, _, _) => Task.CompletedTask).ConfigureJobs(settings.GetSection("Jobs"));

@@ -4,18 +4,23 @@ using static System.FormattableString;
 
 namespace Tenure;
 
-/// <summary>A duration as a configuration has it. .NET reads 23:00:00 as hours, but 24:00:00 and 24 as days.</summary>
+/// <summary>A duration as a configuration has it. .NET reads 24:00:00 and 24 as days, and 0:30 as minutes.</summary>
 internal sealed record DurationText(string Path, string Text)
 {
     /// <summary>Options have only values, and are read where there is no logger yet.</summary>
     private static readonly ConditionalWeakTable<IOptionTable, Dictionary<string, DurationText>> ByOptions = [];
 
-    /// <summary>Whether the text means days, although it has no field for them.</summary>
-    public bool IsMisleading => Fields is not [] && Value?.Days > 0;
+    public bool IsMisleading => MeansDays || (Fields is [_, _] && Value > TimeSpan.Zero);
 
-    /// <summary>What a misleading text means, and how to write what it resembles.</summary>
-    public string Meaning => Invariant($"'{Text}' means {Value?.TotalDays:0.##} days. ")
-        + (AdviceForHours ?? Invariant($"For seconds, write {TimeSpan.FromSeconds(Fields[0])}."));
+    /// <summary>Whether the text means days, although it has no field for them.</summary>
+    public bool MeansDays => Fields is not [] && Value?.Days > 0;
+
+    /// <summary>What a misleading text means, and how to write what it resembles. The framework's binder knows no units.</summary>
+    public string Meaning => Fields is [var minutes, var seconds] && !MeansDays
+        ? Invariant($"'{Text}' means {Value?.TotalMinutes} minutes. ")
+            + Invariant($"For {(60 * minutes) + seconds} seconds, write {new TimeSpan(0, minutes, seconds)}.")
+        : Invariant($"'{Text}' means {Value?.TotalDays:0.##} days. ")
+            + (AdviceForHours ?? Invariant($"For seconds, write {TimeSpan.FromSeconds(Fields[0])}."));
 
     /// <summary>Null unless the text begins with more hours than .NET allows.</summary>
     public string? AdviceForHours => Fields is [>= 24 and var hours, var minutes, .. var seconds]

@@ -19,14 +19,21 @@ internal sealed partial class DurationWarnings(IServiceProvider services)
 
     public void Check(IOptionTable options)
     {
-        foreach (Setting row in options.Settings.Where(row => row is Setting<TimeSpan?> { Value.Days: > 0 }))
+        foreach (Setting row in options.Settings.Where(row => row is Setting<TimeSpan?> { Value.TotalMinutes: >= 1 }))
         {
             IEnumerable<DurationText> texts = DurationText.Of(options, row) is { } read ? [read] : OfHost.Where(text => text.Matches(row));
             foreach (DurationText text in texts.Where(text => text.IsMisleading && _logged.TryAdd(text, true)))
-                DurationMeansDays(services.GetRequiredService<ILogger<LeaderElection>>(), text.Path, text.Meaning, text.Value!.Value);
+            {
+                ILogger logger = services.GetRequiredService<ILogger<LeaderElection>>();
+                if (text.MeansDays) DurationMeansDays(logger, text.Path, text.Meaning, text.Value!.Value);
+                else DurationMeansMinutes(logger, text.Path, text.Meaning, text.Value!.Value);
+            }
         }
     }
 
     [LoggerMessage(592, LogLevel.Warning, "Check the setting {Key}: {Meaning} To keep the days, write {Value}")]
     private static partial void DurationMeansDays(ILogger logger, string key, string meaning, TimeSpan value);
+
+    [LoggerMessage(593, LogLevel.Warning, "Check the setting {Key}: {Meaning} To keep the minutes, write {Value}")]
+    private static partial void DurationMeansMinutes(ILogger logger, string key, string meaning, TimeSpan value);
 }

@@ -21,6 +21,22 @@ internal static partial class TimeZones
     /// <summary>A record may have a name of Windows, which a replica there has stored because it had no ICU to translate it.</summary>
     public static TimeZoneInfo? OfRecord(string id) => Find(id) ?? (TZConvert.TryWindowsToIana(id, out string? iana) ? Find(iana) : null);
 
+    /// <summary>
+    /// Returns what to write instead of an abbreviation that people also use for a region's clock in summer; null for other ids.
+    /// The remaining abbreviations among the IANA ids, such as CET and EST5EDT, have daylight saving time.
+    /// </summary>
+    public static string? AdviceForAbbreviation(string id) => id switch
+    {
+        "EST" => Alternatives("America/New_York", "Etc/GMT+5"),
+        "MST" => Alternatives("America/Denver", "Etc/GMT+7"),
+        "HST" => Alternatives("Pacific/Honolulu", "Etc/GMT+10"),
+        "GMT" => Alternatives("Europe/London", Timetable.Utc),
+        _ => null,
+    };
+
+    private static string Alternatives(string region, string offset) =>
+        $"For local time, write a name such as {region}. To keep the fixed offset, write {offset}";
+
     private static TimeZoneInfo? Find(string id)
     {
         if (string.Equals(id, Timetable.Utc, StringComparison.OrdinalIgnoreCase)) return TimeZoneInfo.Utc;

@@ -7,6 +7,8 @@ namespace Tenure.Jobs;
 /// <summary>Reports the start and the failed requests of a job set to the log and the health check.</summary>
 internal sealed class JobSetJournal(LeaderElection set)
 {
+    private readonly HashSet<string> _loggedZones = [];
+
     private FailureLog Failures => set.Context.Failures;
 
     public void Started(IEnumerable<JobDefinition> declared, int sources, IEnumerable<string> disabledSources, int slots)
@@ -15,6 +17,13 @@ internal sealed class JobSetJournal(LeaderElection set)
         set.Context.Log.JobSetStarted(set.Name, set.Options.CandidateId, jobs.Length, sources, slots);
         foreach (string job in jobs.Where(job => !job.Options.Enabled).Select(job => job.Name).Concat(disabledSources))
             set.Context.Log.SetJobDisabled(set.Name, job);
+    }
+
+    /// <summary>Thousands of tenants may have the same time zone, so it is logged for one job. Call it under a lock.</summary>
+    public void Defined(JobDefinition job)
+    {
+        if (job.Plan?.TimeZone is { } zone && TimeZones.AdviceForAbbreviation(zone) is { } advice && _loggedZones.Add(zone))
+            set.Context.Log.TimeZoneHasFixedOffset(job.Name, zone, advice);
     }
 
     public void StoreResponded() => set.Health.PollSucceeded(leader: null);
