@@ -8,6 +8,9 @@ using TenureWorker;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning).AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
+#if (!isPostgres && !hasOwnBackend)
+// To start again with no data, delete reports.db and reports.tenure.db. The second file remembers which ticks have run.
+#endif
 #if (!isPostgres)
 // For PostgreSQL, add the packages Tenure.Postgres and Npgsql.EntityFrameworkCore.PostgreSQL, and call UseNpgsql here.
 #endif

@@ -23,6 +23,9 @@ internal sealed class Comparison(RepairTarget target)
     /// <summary>Whether it has met a fence whose databases only the work knows.</summary>
     public bool HasSkippedFence { get; private set; }
 
+    /// <summary>The file that has the elections of the last database that it has read, or null.</summary>
+    public string? FileOfElections { get; private set; }
+
     private LeaderElection Owner => target.Owner;
 
     public async Task<List<Difference>> OfElectionsAsync(IEnumerable<Subject> subjects, CancellationToken cancellationToken)
@@ -117,6 +120,7 @@ internal sealed class Comparison(RepairTarget target)
         async Task<List<Fenced>> ReadRowsAsync(SqlFence sql, DbConnection connection)
         {
             Dictionary<string, long> tokens = await sql.ReadHighestAsync(connection, batch.Select(job => job.Election), cancellationToken);
+            FileOfElections = sql.Row(connection, sql.Scope).Provider.FindElectionFile(connection);
             Dictionary<string, FoundPosition?> positions = [];
             try
             {

@@ -72,8 +72,17 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
         .Where(difference => difference is Difference.FenceAhead or Difference.TickAhead { Databases: not [] })
         .GroupBy(difference => difference.Kind, (kind, alike) => new ElectionProblem(kind, Describe(alike)))]);
 
-    private static string Describe(IEnumerable<Difference> alike) =>
-        $"{JobSetMonitor.Summarize([.. alike.Select(difference => (difference.Election, difference.Text))])}. {Advice}";
+    private string Describe(IEnumerable<Difference> alike) =>
+        $"{JobSetMonitor.Summarize([.. alike.Select(difference => (difference.Election, difference.Text))])}. {AdviceFor(alike.First())}";
+
+    /// <summary>A database that was deleted on purpose looks like a lost one, so only the user can decide.</summary>
+    private string AdviceFor(Difference difference) => (difference, _comparison.FileOfElections) switch
+    {
+        (Difference.EffectsLost, { } file) =>
+            $"If you deleted the database to start again, stop all replicas and delete '{file}' too. {JobReport.AdviceForLostTicks}",
+        (Difference.EffectsLost, _) => JobReport.AdviceForLostTicks,
+        _ => Advice,
+    };
 
     private static HashSet<(string, string, long?)> KeysOf(Difference[] found) =>
         [.. found.Select(each => (each.Election, each.Kind, (each as Difference.EffectsLost)?.Lost.Ticks[^1]))];

@@ -23,6 +23,9 @@ internal abstract partial class SqlProvider
     /// <summary>A sentence on what can hide a fence's row that exists; null if nothing can.</summary>
     public virtual string? HiddenRowAdvice => null;
 
+    /// <summary>Returns the file that <see cref="ForElections"/> has made beside this open database, or null.</summary>
+    public virtual string? FindElectionFile(DbConnection connection) => null;
+
     public abstract SqlGuards Guards { get; }
 
     /// <param name="name">The table of fences.</param>

@@ -18,6 +18,9 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
     public const string Conflict = "job_conflict";
     public const string EffectsLost = "effects_lost";
 
+    public const string AdviceForLostTicks =
+        "To run lost ticks again or dismiss them, use Repair on the dashboard (MapTenure), or `tenure repair`";
+
     public static readonly string[] ProblemKinds = [Overdue, Failing, InFuture, Unreadable, Conflict, EffectsLost];
 
     /// <summary>This replica's configuration, if it has the job.</summary>
@@ -58,7 +61,7 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
 
         if (State.Lost is { } lost)
         {
-            string outlook = lost.IsRequested ? "They wait to run again" : "Run them again or dismiss them with `tenure repair`";
+            string outlook = lost.IsRequested ? "They wait to run again" : AdviceForLostTicks;
             yield return new(JobProblem.EffectsLost, $"{RunText.Lost(lost)}. {outlook}");
         }
 

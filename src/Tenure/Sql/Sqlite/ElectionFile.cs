@@ -34,11 +34,13 @@ internal sealed class ElectionFile(DbDataSource database, string connectionStrin
         // Replicas that reach one database through different links need the same elections.
         if (File.Exists(path)) path = File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName ?? path;
         settings.Remove("Cache");
-        settings["Data Source"] = Path.ChangeExtension(path, $".tenure{Path.GetExtension(path)}");
+        settings["Data Source"] = PathBeside(path);
         return new(database, settings.ConnectionString);
 
         string? Take(string key) => settings.TryGetValue(key, out object? value) && settings.Remove(key) ? $"{value}" : null;
     }
+
+    public static string PathBeside(string database) => Path.ChangeExtension(database, $".tenure{Path.GetExtension(database)}");
 
     protected override DbConnection CreateDbConnection()
     {

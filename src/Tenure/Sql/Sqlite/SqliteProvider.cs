@@ -40,6 +40,9 @@ internal sealed class SqliteProvider : SqlProvider
 
     public override DbDataSource? ForElections(DbDataSource database) => ElectionFile.Beside(database);
 
+    public override string? FindElectionFile(DbConnection connection) =>
+        ElectionFile.PathBeside(connection.DataSource) is var path && File.Exists(path) ? path : null;
+
     public override string QuoteUser(string user) =>
         throw new ArgumentException($"SQLite has no users, so nothing can be granted to '{user}'.");
 
