@@ -37,7 +37,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
             TContext? context = TryResolve(scope, out Exception? failure);
             if (context is not null && Providers.IsInMemory(context.Database)) return fence.WithoutDatabase();
             if (FindError(context, isRegistered: context is not null || failure is not null, options?.Dialect) is { } error)
-                throw new InvalidOperationException($"The election '{fence.Scope}' cannot fence {typeof(TContext).Name}: {error}");
+                throw new InvalidOperationException($"The election '{fence.Scope}' cannot fence {typeof(TContext).DisplayName()}: {error}");
             if (context is not null) DatabaseGuards.CheckModel(context, fence, services);
             GuardMonitor monitor = GuardMonitor.Attach(services, fence);
             if (options?.PerTenant != true && context is not null)
@@ -105,7 +105,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         catch (FenceException exception) when (
             exception is { Problem: FenceProblem.NotProvisioned } and not UnfitFenceException && !fence.AddsRows)
         {
-            throw MissingFence.Of(context, fence, exception, " If only the tenants' databases have one, set SqlFenceOptions.PerTenant.");
+            throw MissingFence.Of(context, fence, exception);
         }
         finally
         {
@@ -182,7 +182,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
 
     private static string? FindError(TContext? context, bool isRegistered, SqlDialect? dialect)
     {
-        string name = typeof(TContext).Name;
+        string name = typeof(TContext).DisplayName();
         if (!isRegistered) return $"it is not registered. Call services.AddDbContext<{name}>(...).";
         bool usesOptions = context is null ? TakesOptions() : ContextFences.Of(context) is not null;
         if (!usesOptions)
@@ -202,7 +202,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
     {
         if (Interlocked.Exchange(ref _hasLoggedDeferral, true)) return result;
         services.GetRequiredService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category)
-            .FenceCheckDeferred(fence.Scope, typeof(TContext).Name, reason);
+            .FenceCheckDeferred(fence.Scope, typeof(TContext).DisplayName(), reason);
         return result;
     }
 }

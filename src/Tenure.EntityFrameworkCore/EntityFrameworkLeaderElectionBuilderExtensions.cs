@@ -38,7 +38,7 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
         if (services.Any(service => !service.IsKeyedService && service.ImplementationInstance is FenceRegistration earlier
             && earlier.Election == builder.Name && earlier.Context == typeof(TContext)))
             throw new ArgumentException(
-                $"The election '{builder.Name}' fences {typeof(TContext).Name} already: call FenceDbContext once, "
+                $"The election '{builder.Name}' fences {typeof(TContext).DisplayName()} already: call FenceDbContext once, "
                 + "or FenceDatabase in its place.",
                 nameof(builder));
 

@@ -77,5 +77,5 @@ public static class EntityFrameworkStartupExtensions
 
     private static SqlFence FenceOf<TContext>(HostedElection hosted) =>
         hosted.Services.GetService<FencedContexts>()?.FenceOf(hosted.Name, typeof(TContext))
-        ?? throw new InvalidOperationException($"{nameof(ExecuteOnceAtStartup)} needs FenceDbContext<{typeof(TContext).Name}>().");
+        ?? throw new InvalidOperationException($"{nameof(ExecuteOnceAtStartup)} needs FenceDbContext<{typeof(TContext).DisplayName()}>().");
 }

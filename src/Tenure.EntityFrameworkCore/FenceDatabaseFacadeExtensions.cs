@@ -136,7 +136,7 @@ public static class FenceDatabaseFacadeExtensions
         if (context.ChangeTracker.HasChanges())
         {
             throw new InvalidOperationException(
-                $"{context.GetType().Name} has unsaved changes, which a retry of the tick {tick} could lose or save twice. "
+                $"{context.GetType().DisplayName()} has unsaved changes, which a retry of the tick {tick} could lose or save twice. "
                 + "Make them inside the work of ExecuteOnceAsync.");
         }
 

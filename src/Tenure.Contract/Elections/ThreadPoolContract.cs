@@ -36,7 +36,7 @@ public abstract class ThreadPoolContract : ElectionTestBase
     protected void ShouldOutlastStarvation(params Leadership[] leaderships)
     {
         GetType().GetCustomAttribute<CollectionAttribute>().ShouldNotBeNull(
-            $"{GetType().Name} starves the thread pool, so it needs [Collection] and a [CollectionDefinition] with "
+            $"{GetType().DisplayName()} starves the thread pool, so it needs [Collection] and a [CollectionDefinition] with "
             + "DisableParallelization = true");
         using StarvedThreadPool pool = new();
         WaitHandle.WaitAny([.. leaderships.Select(leadership => leadership.Lost.WaitHandle)], Starvation);

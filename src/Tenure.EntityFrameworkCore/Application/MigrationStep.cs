@@ -27,7 +27,7 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
         foreach (Type type in shared) await MigrateAsync(Resolve(scope, type), lost);
         if (contexts.Types.Except(shared).ToArray() is not [_, ..] ofTenants) return;
         Tenants tenants = application.Tenants ?? throw new InvalidOperationException(
-            $"{ofTenants[0].Name} has no database: give it a connection string, or call UseTenants if each tenant has its own.");
+            $"{ofTenants[0].DisplayName()} has no database: give it a connection string, or call UseTenants if each tenant has its own.");
         foreach (string tenant in await SourceScope.ReadAsync(HostedElection.Find(scope, application.Name)!, ListAsync, lost))
         {
             await using AsyncServiceScope ofTenant = scope.CreateAsyncScope();
@@ -76,8 +76,8 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
         if (missing.Count < tables.Length)
         {
             throw new InvalidOperationException(
-                $"{context.GetType().Name} has no migrations, and its database has only some of its tables ('{missing[0]}' is missing): "
-                + "add migrations, or delete the database if you do not need its data.");
+                $"{context.GetType().DisplayName()} has no migrations, and its database has only some of its tables "
+                + $"('{missing[0]}' is missing): add migrations, or delete the database if you do not need its data.");
         }
 
         await CreatorOf(context).CreateTablesAsync(lost);

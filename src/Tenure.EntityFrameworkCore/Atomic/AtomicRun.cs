@@ -60,7 +60,7 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             {
                 if (context != owner && scope.GetService(context.GetType()) != context) continue;
                 if (Participant.Of(context)?.Connection.HasRolledBack == true && context.ChangeTracker.HasChanges())
-                    throw Unsaved(context.GetType().Name, "after a rollback or a failed save, which need ChangeTracker.Clear()");
+                    throw Unsaved(context.GetType().DisplayName(), "after a rollback or a failed save, which need ChangeTracker.Clear()");
                 await context.SaveChangesAsync(lost);
             }
 

@@ -9,7 +9,7 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
 {
     private readonly ConcurrentDictionary<Type, Type?> _writingDependencies = [];
 
-    public string Name => string.Join(", ", contexts.Of(election).Select(type => type.Name));
+    public string Name => string.Join(", ", contexts.Of(election).Select(type => type.DisplayName()));
 
     public bool Covers(Type type) => type == typeof(DbContextOptions) || ContextsOf(type).Any();
 
@@ -62,7 +62,8 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
         if (ContextState.Find(context)?.Owner is not null) return context;
         if (!mayBeShared) ContextOwnership.TieToCaller(context, context.ContextId);
         bool lacksOptions = IsFenced(type) && ContextFences.Of(context) is null && !Providers.IsInMemory(context.Database);
-        if (lacksOptions && host.Unprotected.IsFirst(WriteCheck.SubjectOf(type.Name))) host.Logger.ContextNotFenced(election, type.Name);
+        if (lacksOptions && host.Unprotected.IsFirst(WriteCheck.SubjectOf(type.DisplayName())))
+            host.Logger.ContextNotFenced(election, type.DisplayName());
         return context;
     }
 

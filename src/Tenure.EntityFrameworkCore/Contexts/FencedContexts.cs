@@ -40,7 +40,7 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
         try
         {
             DbContext context = (DbContext)scope.GetRequiredService(type);
-            if (!context.Database.IsRelational()) return new(Provider: null, Server: "", type.Name, IsRelational: false);
+            if (!context.Database.IsRelational()) return new(Provider: null, Server: "", type.DisplayName(), IsRelational: false);
             DbConnection connection = context.Database.GetDbConnection();
             if (string.IsNullOrEmpty(connection.ConnectionString)) return null;
             SqlProvider? provider = Providers.Find(context);

@@ -32,13 +32,13 @@ internal sealed partial class LeaderContext(
         && (manager.CurrentAmbientTransaction ?? manager.EnlistedTransaction) is not null
         && Providers.Find(context)?.Enlists != false;
 
-    private string Name => context.GetType().Name;
+    private string Name => context.GetType().DisplayName();
 
     /// <param name="context">The caller's context.</param>
     /// <param name="method">The public method that needs a fence.</param>
     public static LeaderContext Require(DbContext context, string method)
     {
-        string name = context.GetType().Name;
+        string name = context.GetType().DisplayName();
         LeaderContext? leader = ContextFences.Of(context)?.Find(context);
         if (AtomicTransaction.Of(leader?.Effect ?? ContextState.Find(context)?.Effect) is { IsOpen: true } atomic)
             throw atomic.Refuse($"call {method}");
@@ -101,7 +101,7 @@ internal sealed partial class LeaderContext(
         }
         catch (FenceException exception) when (exception.Problem == FenceProblem.NotProvisioned && !fence.AddsRows)
         {
-            throw MissingFence.Of(context, fence, exception, $" {ScriptAdvice.ForTenants}");
+            throw MissingFence.Of(context, fence, exception);
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class OptionsOwner(WorkScope scope) : IInterceptor
         if (ReferenceEquals(options, _given)) return scope;
         bool isFirstUse = UsedCopies.TryAdd(options, null);
         WorkServices host = scope.Services;
-        string context = options.ContextType.Name;
+        string context = options.ContextType.DisplayName();
         if (PoolSizeOf(options) != PoolSizeOf(_given!))
         {
             string problem = $"its work has built a pool of {context} from its options, whose contexts are not fenced in "

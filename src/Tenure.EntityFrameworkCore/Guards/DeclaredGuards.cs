@@ -10,7 +10,7 @@ internal sealed class DeclaredGuards(DbContext context, List<GuardedTable> table
 {
     private readonly ISqlGenerationHelper _sql = context.GetService<ISqlGenerationHelper>();
 
-    public string Context { get; } = context.GetType().Name;
+    public string Context { get; } = context.GetType().DisplayName();
 
     public SqlProvider Provider { get; } = Providers.ForGuards(context.Database.ProviderName);
 

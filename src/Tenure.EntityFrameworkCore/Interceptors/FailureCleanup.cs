@@ -69,7 +69,7 @@ internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterce
         if (leader.State.IsUnfenced || Providers.Find(eventData.Context!)?.FailsInTransaction(error) != true) return;
         FailedWrites.Report(
             leader.Token,
-            $"A statement of {eventData.Context!.GetType().Name} cannot run in a fenced transaction, which begins with a query. "
+            $"A statement of {eventData.Context!.GetType().DisplayName()} cannot run in a fenced transaction, which begins with a query. "
             + "Pass an isolation level to BeginTransaction or ExecuteFencedAsync, and run anything else in ExecuteUnfencedAsync.");
     }
 }

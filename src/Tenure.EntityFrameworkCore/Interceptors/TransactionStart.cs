@@ -46,7 +46,7 @@ internal sealed class TransactionStart(ContextFences fences) : DbTransactionInte
         TransactionKind kind = EntityFrameworkInternals.IsSaving(context) ? TransactionKind.Implicit : TransactionKind.Explicit;
         // EF Core would wrap a later refusal, and on SQLite this transaction would first wait for the tick's or the step's.
         if (kind == TransactionKind.Implicit) AtomicTransaction.Of(leader.Effect)?.OnWriteBeside("a context");
-        if (kind == TransactionKind.Implicit) leader.Effect?.OnWriteBeside(context.GetType().Name, isRepeatable: false);
+        if (kind == TransactionKind.Implicit) leader.Effect?.OnWriteBeside(context.GetType().DisplayName(), isRepeatable: false);
 
         ContextTransaction? owned = leader.State.StartingTransaction;
         DbTransaction transaction = owned is not null

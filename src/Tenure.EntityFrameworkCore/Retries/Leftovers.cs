@@ -19,8 +19,8 @@ internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> D
     public static void ThrowIfInDoubt(DbContext context, LeaderContext leader)
     {
         if (leader.State.Leftovers is not { IsInDoubt: true } left || !left.AreTrackedBy(context)) return;
-        string problem = $"{context.GetType().Name} cannot write: it tracks entities of a transaction whose commit has failed, but "
-            + "may have reached the database. Call ChangeTracker.Clear() and load them again, or use a new context.";
+        string problem = $"{context.GetType().DisplayName()} cannot write: it tracks entities of a transaction whose commit has "
+            + "failed, but may have reached the database. Call ChangeTracker.Clear() and load them again, or use a new context.";
         FailedWrites.Report(leader.Token, problem, isTransient: true);
         // A loop that catches the refusal would never write again.
         if (leader.Attempt is null) WorkServices.Of(leader.Token)?.Unprotected.RestartWork(leader.Token);
@@ -32,7 +32,7 @@ internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> D
     {
         if (state.Leftovers?.AreTrackedBy(context) != true) return;
         if ((state.Owner ?? Leadership.Current)?.Token is not { } token || WorkServices.Of(token) is not { } host) return;
-        string problem = $"its work saves a {context.GetType().Name} whose entities still have changes of a transaction "
+        string problem = $"its work saves a {context.GetType().DisplayName()} whose entities still have changes of a transaction "
             + "that has failed. After such an error, call ChangeTracker.Clear() and load them again, or use a new context";
         if (host.Unprotected.Report((typeof(Leftovers), context.GetType()), problem) is not { } refusal) return;
         TickAttempt? run = state.Attempt ?? TickAttempt.Current;

@@ -68,7 +68,7 @@ internal sealed class NearbyContexts
         ? [.. _leases.Where(each => each.Value.IsSuspect && each.Key != except && HasState(each.Key)).Select(each => each.Key)]
         : [];
 
-    private string? FindUnsaved() => All.FirstOrDefault(UnsavedChanges.AreLeftIn)?.GetType().Name;
+    private string? FindUnsaved() => All.FirstOrDefault(UnsavedChanges.AreLeftIn)?.GetType().DisplayName();
 
     private sealed record Lease(DbContextId Id)
     {

@@ -32,7 +32,7 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
     /// <summary>The error of the last attempt in which the delegate ran; null before the first retry.</summary>
     public Exception? Failure { get; private set; }
 
-    private string DirtyTracker => $"the failed attempt has changed entities that {context.GetType().Name} tracked before it";
+    private string DirtyTracker => $"the failed attempt has changed entities that {context.GetType().DisplayName()} tracked before it";
 
     /// <summary>Call it when a work gets a context, which tracks nothing yet.</summary>
     public static void OnCreated(DbContext other, DbContextId lease, TickAttempt? run)
@@ -105,7 +105,7 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
     }
 
     private static string Describe(DbContext other) =>
-        $"a second context, {other.GetType().Name}, tracks entities that the failed attempt may have changed";
+        $"a second context, {other.GetType().DisplayName()}, tracks entities that the failed attempt may have changed";
 
     private void ThrowIfUnsafe()
     {

@@ -23,7 +23,7 @@ internal sealed class ContextClaim(DbContext owner, string tickId, Guid transact
     public static async Task<bool> ClaimAsync(DbContext context, Tick tick, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        string name = context.GetType().Name;
+        string name = context.GetType().DisplayName();
         DbConnection connection = context.Database.GetDbConnection();
         TickAttempt? attempt = TickAttempt.Of(tick);
         TickAttempt.Commit? commit = attempt?.Expect(connection);
@@ -79,14 +79,14 @@ internal sealed class ContextClaim(DbContext owner, string tickId, Guid transact
 
     /// <summary>A retry keeps the failed attempt's entities, and an outbox in the same scope keeps its messages.</summary>
     public InvalidOperationException HasFailed() => new(
-        $"{owner.GetType().Name} has claimed the tick {tickId} in a transaction that has lost its connection or was rolled "
+        $"{owner.GetType().DisplayName()} has claimed the tick {tickId} in a transaction that has lost its connection or was rolled "
         + "back, and its scope may still hold that attempt's changes. Let the run fail, so that the job's Attempts repeat "
         + "it, or retry in a new scope.");
 
     private static InvalidOperationException? FindRefusal(DbContext context, ContextState state, Tick tick)
     {
         if (state.Claim?.TickId == tick.Id) return state.Claim.HasFailed();
-        string name = context.GetType().Name;
+        string name = context.GetType().DisplayName();
         return context.ChangeTracker.HasChanges()
             ? new($"{name} has unsaved changes, which would be saved again if the tick {tick} were done. Call {Method} first.")
             : null;

@@ -19,7 +19,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
 
     public override string Method => MethodFor(HasTick);
 
-    protected override string Writer => context.GetType().Name;
+    protected override string Writer => context.GetType().DisplayName();
 
     protected override TickAttempt? Attempt => HasTick ? base.Attempt : leader.Attempt;
 
@@ -39,7 +39,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             when (tick is not null && exception.Message == RelationalStrings.TransactionAlreadyStarted)
         {
             throw new InvalidOperationException(
-                $"ExecuteOnceAsync and other code have both begun a transaction of {context.GetType().Name}. If a mediator or a "
+                $"ExecuteOnceAsync and other code have both begun a transaction of {context.GetType().DisplayName()}. If a mediator or a "
                 + "unit of work owns the transaction, remove ExecuteOnceAsync, and call ClaimOnceAsync first in the handler.",
                 exception);
         }
@@ -67,7 +67,8 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             if (HasTick)
             {
                 throw new InvalidOperationException(
-                    $"Another interceptor of {context.GetType().Name} has begun the transaction, so {Method} cannot store the tick.");
+                    $"Another interceptor of {context.GetType().DisplayName()} has begun the transaction, "
+                    + $"so {Method} cannot store the tick.");
             }
 
             await Row.LockAsync(transaction, leader.Token, cancellationToken);

@@ -25,7 +25,7 @@ internal static class UnsavedChanges
         if (claim?.Attempt is not { } run) return;
         foreach (DbContext context in NearbyContexts.Of(run).All)
         {
-            if (ContextState.Find(context)?.Joined == claim && ExistIn(context)) run.OnUnsavedChanges(context.GetType().Name);
+            if (ContextState.Find(context)?.Joined == claim && ExistIn(context)) run.OnUnsavedChanges(context.GetType().DisplayName());
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         if (isProtected && effect is not null && eventData.CommandSource is not CommandSource.LinqQuery && SaysWrite(command, eventData))
             effect.Features.Get<UncommittedWrites>().OnWrite(command.Connection!);
         if (isProtected) return null;
-        string name = context.GetType().Name;
+        string name = context.GetType().DisplayName();
         bool missesWrites = eventData.CommandSource is CommandSource.LinqQuery or CommandSource.FromSqlQuery
             && effect?.Features.Find<UncommittedWrites>()?.AreHiddenFrom(command.Connection!) == true;
         Action? onRead = missesWrites ? () => WarnOfRead(token, attempt?.Declaration ?? token.Scope, name) : null;

@@ -45,7 +45,8 @@ internal static class DatabaseLookup
         if (source is null or NpgsqlDataSource) return source;
         using DbConnection connection = source.CreateConnection();
         if (connection is not NpgsqlConnection)
-            throw new UnknownClientException($"the context connects with {connection.GetType().Name}; call UseSql instead of UsePostgres");
+            throw new UnknownClientException(
+                $"the context connects with {connection.GetType().DisplayName()}; call UseSql instead of UsePostgres");
         // Only a data source can be asked for a connection to the primary.
         NpgsqlConnectionStringBuilder settings = new(source.ConnectionString);
         bool mayReachStandby = settings.Host?.Contains(',', StringComparison.Ordinal) == true

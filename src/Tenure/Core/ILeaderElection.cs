@@ -18,7 +18,7 @@ public interface ILeaderElection
     /// <returns>The leadership, or null if another candidate leads. Dispose of it to resign.</returns>
     /// <exception cref="LeaderElectionException">The backend cannot be reached, or refuses the request.</exception>
     ValueTask<Leadership?> TryCampaignAsync(CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(TryCampaignAsync)}.");
+        throw new NotSupportedException($"{GetType().DisplayName()} does not implement {nameof(TryCampaignAsync)}.");
 
     /// <summary>Returns the present leader, or null if nobody leads.</summary>
     ValueTask<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken = default);
@@ -42,5 +42,5 @@ public interface ILeaderElection
     /// <exception cref="ArgumentException">The key is not valid.</exception>
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
     IVersionedObject OpenRecord(string key) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(OpenRecord)}.");
+        throw new NotSupportedException($"{GetType().DisplayName()} does not implement {nameof(OpenRecord)}.");
 }

@@ -218,7 +218,8 @@ public sealed class GroupFence<TFence> : IGroupFence, IReportingGroupFence
         {
             throw new FenceException(
                 FenceProblem.NotProvisioned,
-                $"The group '{Group}' has no fence. Create it once, by hand: {typeof(TFence).Name}.ForGroup(...).ProvisionAsync().",
+                $"The group '{Group}' has no fence. "
+                + $"Create it once, by hand: {typeof(TFence).DisplayName()}.ForGroup(...).ProvisionAsync().",
                 exception);
         }
     }

@@ -69,6 +69,6 @@ internal sealed class MemberWorkload(
     {
         IFence? unfit = hosted.Fences.FirstOrDefault(fence => fence is not IGroupFence);
         if (unfit is null) return null;
-        return $"{unfit.GetType().Name} keeps one token, but each partition has its own. Give WithFence an {nameof(IGroupFence)}.";
+        return $"{unfit.GetType().DisplayName()} keeps one token, but each partition has its own. Give WithFence an {nameof(IGroupFence)}.";
     }
 }

@@ -109,7 +109,7 @@ public sealed partial class LeaderElectionBuilder
     public LeaderElectionBuilder WithFence<TFence>()
         where TFence : class, IFence =>
         WithFence(provider => provider.GetService<TFence>() ?? throw new InvalidOperationException(
-            $"Election '{Name}': {nameof(WithFence)} found no {typeof(TFence).Name} in the container. "
+            $"Election '{Name}': {nameof(WithFence)} found no {typeof(TFence).DisplayName()} in the container. "
             + "Register the fence with AddSingleton, or pass a function that returns it."));
 
     /// <summary>

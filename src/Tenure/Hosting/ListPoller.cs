@@ -42,7 +42,7 @@ internal abstract class ListPoller<T>(
     /// <summary>Completes "the source …". The message of the application's exception may hold a secret.</summary>
     protected static string Describe(Exception failure) => failure is ListRefusedException
         ? $"failed: {failure.Message.TrimEnd('.')}"
-        : $"failed with {failure.GetType().Name}";
+        : $"failed with {failure.GetType().DisplayName()}";
 
     protected virtual void OnReading()
     {

@@ -75,7 +75,8 @@ internal static class StartupChecks
         long began = Stopwatch.GetTimestamp();
         for (bool isFirst = true; ; isFirst = false)
         {
-            string[] running = [.. hosted.Services.GetServices<IHostedService>().Where(MayMigrate).Select(each => each.GetType().Name)];
+            string[] running =
+                [.. hosted.Services.GetServices<IHostedService>().Where(MayMigrate).Select(each => each.GetType().DisplayName())];
             try
             {
                 return await TryGetStatusAsync(hosted, fence, cancellationToken);
@@ -106,7 +107,7 @@ internal static class StartupChecks
         }
         catch (TimeoutException) when (!check.IsCompleted)
         {
-            hosted.Logger.FenceUnchecked(election, fence.GetType().Name, FenceTimeout);
+            hosted.Logger.FenceUnchecked(election, fence.GetType().DisplayName(), FenceTimeout);
             return null;
         }
         catch (FenceException exception) when (exception is UnfitFenceException

@@ -7,7 +7,7 @@ namespace Tenure.EntityFrameworkCore.Tests;
 public sealed class FailedWriteTests(SqliteDatabase database) : IClassFixture<SqliteDatabase>
 {
     [Theory]
-    [InlineData("deleted fence", "must keep the tables of TenureTables.Names")]
+    [InlineData("deleted fence", "has no fence for the election")]
     [InlineData("guard", "Only the leader of")]
     [InlineData("strict", "has strict fencing")]
     [InlineData("nested transaction", "ExecuteFencedAsync: The connection is already in a transaction")]

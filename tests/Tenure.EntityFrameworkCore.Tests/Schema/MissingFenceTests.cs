@@ -20,8 +20,9 @@ public sealed class MissingFenceTests : IDisposable
 
         string error = (await Record.ExceptionAsync(() => first.StartAsync())).ShouldNotBeNull().Message;
 
-        error.ShouldMatch("""Database.CreateFenceAsync\("report"\).*EnsureCreated skips a database that has any table""");
-        error.ShouldNotContain("modelBuilder.HasTenureTables");
+        error.ShouldEndWith("The database 'main' of Store has no fence for the election 'report'. Create it once: "
+            + "apply a migration with Fences = [\"report\"] in HasTenureTables, or call Database.CreateFenceAsync(\"report\"). "
+            + "For other causes, see docs/start/troubleshooting.md.");
         await store.Database.CreateFenceAsync("report");
         using IHost second = Leader.Build("report", election => AddStore(election.FenceDbContext<Store>()));
         await second.StartAsync();
@@ -32,7 +33,7 @@ public sealed class MissingFenceTests : IDisposable
     [InlineData("SaveChanges")]
     [InlineData("ExecuteFencedAsync")]
     [InlineData("ExecuteOnceAsync")]
-    public async Task A_write_to_a_tenant_says_that_each_database_needs_the_fence(string way)
+    public async Task A_write_to_a_tenant_gets_short_advice(string way)
     {
         LeaderElectionBuilder jobs = new ServiceCollection().AddWorkTester().AddJobs("report");
         AddStore(jobs.FenceDbContext<Store>(new() { PerTenant = true }).Add("job", "@daily", (scope, tick, _, lost) =>
@@ -46,7 +47,8 @@ public sealed class MissingFenceTests : IDisposable
 
         FenceException error = await Should.ThrowAsync<FenceException>(services.GetRequiredService<WorkTester>().RunJobAsync("job"));
 
-        error.Message.ShouldMatch("EnsureCreated skips a database that has any table.*Each tenant's database needs the fence too");
+        error.Message.ShouldContain("has no fence for the election 'report'. Create it once: ");
+        error.Message.Split(' ').Length.ShouldBeLessThan(40);
     }
 
     private void AddStore(LeaderElectionBuilder election) => election.Services

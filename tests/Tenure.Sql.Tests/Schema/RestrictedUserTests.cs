@@ -256,7 +256,7 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
             "the log names the table",
             _ => Task.FromResult(_log.Lines.Select(each => each.TextWithCause).FirstOrDefault(each => each.Contains(table))));
         line.ShouldContain($"`tenure fence sql {Installation.Kind} {flags}`");
-        line.ShouldContain("modelBuilder.HasTenureTables");
+        line.ShouldMatch("modelBuilder.HasTenureTables|SqlFence.ProvisionAsync");
         line.ShouldNotContain('\n');
         await Eventually.IsTrueAsync("the check reports a problem", async _ => (await CheckAsync(host)).Status != HealthStatus.Healthy);
     }

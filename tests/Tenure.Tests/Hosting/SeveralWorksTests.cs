@@ -139,7 +139,7 @@ public sealed class SeveralWorksTests
         using IHost host = TestHost.Build(election => election.RunWhileLeader<ScriptedWork>());
 
         (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldBe(
-            "Election 'work': ScriptedWork needs a Tenure.Tests.Hosting.Script for its parameter 'script', which is "
+            "Election 'work': ScriptedWork needs a Script for its parameter 'script', which is "
             + "not registered. Add it to the services.");
     }
 

@@ -57,7 +57,7 @@ public sealed class JobRegistrationTests
         _builder.Services.AddLeaderElection("a").UseInMemory().RunOnSchedule<NeedyJob>("@daily");
         using IHost host = _builder.Build();
 
-        (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldContain("NeedyJob needs a System.Uri");
+        (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldContain("NeedyJob needs a Uri");
     }
 
     [Fact]

@@ -20,8 +20,8 @@ internal static class Reason
 
     /// <summary>Another exception's message may hold a secret, so only the log has it. A busy fence's says why a takeover waits.</summary>
     public static string ForHealth(Exception failed) => failed is FenceException { Problem: FenceProblem.Busy }
-        ? $"{failed.GetType().Name}: {OneLine.Of(failed.Message).TrimEnd('.')}"
-        : failed.GetType().Name;
+        ? $"{failed.GetType().DisplayName()}: {OneLine.Of(failed.Message).TrimEnd('.')}"
+        : failed.GetType().DisplayName();
 
     /// <summary>Returns the innermost message, without the full stop at its end.</summary>
     public static string Of(Exception failed)

@@ -23,7 +23,7 @@ public interface IElectionBackend : IDisposable
 
     /// <inheritdoc cref="ILeaderElection.OpenRecord"/>
     IVersionedObject OpenRecord(string key) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(OpenRecord)}.");
+        throw new NotSupportedException($"{GetType().DisplayName()} does not implement {nameof(OpenRecord)}.");
 
     /// <summary>
     /// Ends this leadership at the service, as its holder's release would, because its process has ended. It must not end any
@@ -32,7 +32,7 @@ public interface IElectionBackend : IDisposable
     /// </summary>
     /// <returns>False if the leadership was already over.</returns>
     Task<bool> TryEvictAsync(LeaderInfo leader, CancellationToken cancellationToken) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(TryEvictAsync)}.");
+        throw new NotSupportedException($"{GetType().DisplayName()} does not implement {nameof(TryEvictAsync)}.");
 
     /// <summary>
     /// Returns who leads now. If one read cannot show whether the leader still lives, the backend reads several times.

@@ -93,7 +93,7 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy, IEndPolicy
     public void Fail(WorkOutcome? failure)
     {
         if (failure is not null) Journal.Failed(Leadership, failure);
-        End(LossReason.Resigned, WorkResult.Failed, failure?.Thrown?.GetType().Name ?? nameof(FenceException));
+        End(LossReason.Resigned, WorkResult.Failed, failure?.Thrown?.GetType().DisplayName() ?? nameof(FenceException));
     }
 
     /// <summary>Cancels the work. Only the first call counts.</summary>
@@ -163,7 +163,7 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy, IEndPolicy
         {
             if (_isFinished || _deadlineTimer is not null) return;
             // The disposal or a callback of a call that has ended may be what hangs.
-            if (_outcome is WorkOutcome.Failed) End(LossReason.Resigned, WorkResult.Failed, _outcome.Thrown!.GetType().Name);
+            if (_outcome is WorkOutcome.Failed) End(LossReason.Resigned, WorkResult.Failed, _outcome.Thrown!.GetType().DisplayName());
             else End(LossReason.Resigned);
             Journal.Overdue(Leadership.Token);
             TimeSpan left = Leadership.Freeze();
@@ -226,7 +226,8 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy, IEndPolicy
         {
             if (Leadership.LossReason is not null) return false;
             IsPaused = true;
-            _runs.Paused(Key, outcome is WorkOutcome.Failed ? WorkResult.Failed : WorkResult.Returned, outcome.Thrown?.GetType().Name);
+            _runs.Paused(
+                Key, outcome is WorkOutcome.Failed ? WorkResult.Failed : WorkResult.Returned, outcome.Thrown?.GetType().DisplayName());
             return true;
         }
     }

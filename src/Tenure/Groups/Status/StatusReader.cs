@@ -73,7 +73,8 @@ internal sealed class StatusReader(ILeaderElection election)
     private LeaseTracker TrackSeat(int seat)
     {
         LeaderElection group = Candidate ?? throw new NotSupportedException(
-            $"Group '{election.Name}': {election.GetType().Name} cannot read the leases of members. Use a {nameof(LeaderElection)}.");
+            $"Group '{election.Name}': {election.GetType().DisplayName()} cannot read the leases of members. "
+            + $"Use a {nameof(LeaderElection)}.");
         return new LeaseTracker(Seat.NameOf(group.Name, seat), token => group.ReadSeatAsync(seat, token), group.Runtime.Time);
     }
 

@@ -69,7 +69,7 @@ internal sealed class ApplicationClients
         {
             [] => null,
             [string key] => Keyed<TClient>(key),
-            object[] keys => throw Several($"clients of the type {typeof(TClient).Name}", Choices(keys, choose)),
+            object[] keys => throw Several($"clients of the type {typeof(TClient).DisplayName()}", Choices(keys, choose)),
         };
 
     /// <summary>
@@ -86,7 +86,7 @@ internal sealed class ApplicationClients
             ([], [Type context]) => DatabaseOf(context),
             (object[] keys, Type[] contexts) => throw Several(
                 keys is [] ? "contexts, which may have different databases" : "databases",
-                [.. Choices(keys, key => $"{method}(\"{key}\")"), .. contexts.Select(type => $"{method}<{type.Name}>()")]),
+                [.. Choices(keys, key => $"{method}(\"{key}\")"), .. contexts.Select(type => $"{method}<{type.DisplayName()}>()")]),
         };
 
     /// <summary>All elections get the same instance, so that they share their connections.</summary>
@@ -102,13 +102,13 @@ internal sealed class ApplicationClients
     /// <param name="orConnectionString">Whether a connection string with that name would do.</param>
     public UnknownClientException Missing<TClient>(string name, bool orConnectionString)
     {
-        if (!IsName(name)) return new($"the host has no connection with the given name; pass the key of a {typeof(TClient).Name}");
+        if (!IsName(name)) return new($"the host has no connection with the given name; pass the key of a {typeof(TClient).DisplayName()}");
         IEnumerable<string> configured = orConnectionString ? ConnectionStrings?.GetChildren().Select(each => each.Key) ?? [] : [];
         string[] known = [.. KeysOf<TClient>().OfType<string>().Union(configured).Select(each => $"'{each}'")];
         string missing = orConnectionString
             ? $"the host has no connection named '{name}'; set ConnectionStrings:{name} in the configuration, "
-                + $"or register a keyed {typeof(TClient).Name}"
-            : $"the host has no {typeof(TClient).Name} with the key '{name}'; register one as a keyed service";
+                + $"or register a keyed {typeof(TClient).DisplayName()}"
+            : $"the host has no {typeof(TClient).DisplayName()} with the key '{name}'; register one as a keyed service";
         return new(known is [] ? missing : $"{missing}, or use {Either(known)}");
     }
 

@@ -83,7 +83,7 @@ internal sealed class ContextDataSource : DbDataSource
     {
         // A driver quotes the text that it cannot read, with its password.
         ArgumentException and not ArgumentNullException or FormatException or KeyNotFoundException or InvalidCastException =>
-            $"its connection string or its options are not valid ({failure.GetType().Name})",
+            $"its connection string or its options are not valid ({failure.GetType().DisplayName()})",
         // The options of the election are evaluated lazily, and the context has requested them again.
         InvalidOperationException when failure.Message.StartsWith("ValueFactory", StringComparison.Ordinal) =>
             "it depends on the election itself; pass a connection's name or a data source instead",
@@ -109,7 +109,7 @@ internal sealed class ContextDataSource : DbDataSource
     {
         if (original is ICloneable cloneable) return (DbConnection)cloneable.Clone();
         DbConnection copy = DbProviderFactories.GetFactory(original)?.CreateConnection()
-            ?? throw new NotSupportedException($"a {original.GetType().Name} cannot be copied");
+            ?? throw new NotSupportedException($"a {original.GetType().DisplayName()} cannot be copied");
         copy.ConnectionString = original.ConnectionString;
         return copy;
     }

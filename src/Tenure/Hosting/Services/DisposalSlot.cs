@@ -17,7 +17,7 @@ internal sealed class DisposalSlot : IDisposable, IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _service, null) is not { } service) return;
         (service as IDisposable ?? throw new InvalidOperationException(
-            $"{service.GetType().Name} has only DisposeAsync, so dispose of its scope with DisposeAsync.")).Dispose();
+            $"{service.GetType().DisplayName()} has only DisposeAsync, so dispose of its scope with DisposeAsync.")).Dispose();
     }
 
     public ValueTask DisposeAsync() =>

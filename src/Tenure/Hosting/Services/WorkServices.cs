@@ -94,8 +94,9 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     {
         if (Graph.FindSingletons(service).FirstOrDefault(node => !IsPerLeadership(node)) is not { } shared) return;
         throw new InvalidOperationException(
-            $"Election '{election.Name}': the factory of {perLeadership.Type.Name} returns the singleton {shared.Type.Name}, which "
-            + $"requests use too. Add {nameof(LeaderElectionBuilder.CreatePerLeadership)}<{shared.Type.Name}>() to the election.");
+            $"Election '{election.Name}': the factory of {perLeadership.Type.DisplayName()} returns the singleton "
+            + $"{shared.Type.DisplayName()}, which requests use too. "
+            + $"Add {nameof(LeaderElectionBuilder.CreatePerLeadership)}<{shared.Type.DisplayName()}>() to the election.");
     }
 
     /// <summary>Logs what the container keeps from being fenced. Returns why the works could never run, or null.</summary>
@@ -104,7 +105,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         if (election.IsStrict && !IsFenced)
             return $"{nameof(LeaderElectionBuilder.WithStrictFencing)} needs a fence. Add FenceDbContext or WithSqlFence.";
         if (!IsDefaultContainer && _binding is not null)
-            Logger.ContainerNotFenced(election.Name, host.GetType().Name, _binding.Name);
+            Logger.ContainerNotFenced(election.Name, host.GetType().DisplayName(), _binding.Name);
         if (election.PerLeadership.FirstOrDefault(type => host.GetServices<IHostedService>().Any(type.IsInstanceOfType)) is { } hosted)
         {
             return $"{hosted.Name} is a hosted service, and nothing would start the instance that "
@@ -217,7 +218,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     private string? FindHeldConnection(ServiceNode singleton, Type implementation)
     {
         return !election.IsOfApplication ? null : _heldConnections.GetOrAdd(singleton, _ => Holds(implementation, singleton.Key, seen: [])
-            ? $"The singleton {singleton.Type.Name} has a DbDataSource or a connection, which cannot be fenced for the work of "
+            ? $"The singleton {singleton.Type.DisplayName()} has a DbDataSource or a connection, which cannot be fenced for the work of "
                 + $"'{election.Name}': register it with AddScoped, or give it a keyed one if it only reads."
             : null);
 
@@ -232,7 +233,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         if (_examined.ContainsKey(singleton) || !_examined.TryAdd(singleton, true)) return;
         if (_binding!.CanBind(singleton.Type)) return;
         if (GivesContext(implementation) || CanWrite(implementation, singleton.Key, seen: []))
-            Logger.SingletonNotFenced(election.Name, singleton.Type.Name, _binding.Name);
+            Logger.SingletonNotFenced(election.Name, singleton.Type.DisplayName(), _binding.Name);
     }
 
     /// <summary>Inspects every constructor, because a factory can call one that the container could not.</summary>

@@ -47,11 +47,11 @@ internal static class WorkActivator
         ParameterInfo?[] missing =
             [.. typeof(T).GetConstructors().Select(constructor => constructor.GetParameters().FirstOrDefault(IsMissing))];
         if (missing.Length == 0 || typeof(T).IsAbstract)
-            return $"{typeof(T).Name} has no public constructor and is not registered. Add it to the services.";
+            return $"{typeof(T).DisplayName()} has no public constructor and is not registered. Add it to the services.";
         return missing.Contains(null)
             ? null
-            : $"{typeof(T).Name} needs a {missing[0]!.ParameterType} for its parameter '{missing[0]!.Name}', which is "
-                + "not registered. Add it to the services.";
+            : $"{typeof(T).DisplayName()} needs a {missing[0]!.ParameterType.DisplayName()} for its parameter '{missing[0]!.Name}', "
+                + "which is not registered. Add it to the services.";
 
         bool IsMissing(ParameterInfo parameter) =>
             !parameter.HasDefaultValue && (parameter.GetCustomAttribute<FromKeyedServicesAttribute>() is { Key: { } key }

@@ -85,7 +85,7 @@ internal sealed class HistoryWriter
         for (Exception? inner = failure; inner is not null; inner = inner.InnerException)
         {
             if (messages.Count == MaxExceptions) messages.RemoveAt(MaxExceptions - 1);
-            string message = inner == failure ? inner.Message : $"{inner.GetType().Name}: {inner.Message}";
+            string message = inner == failure ? inner.Message : $"{inner.GetType().DisplayName()}: {inner.Message}";
             messages.Add(OneLine.Of(message[..Math.Min(message.Length, HistoryFormat.MaxMessageSize)].Replace('\t', ' ')));
         }
 

@@ -68,12 +68,13 @@ internal sealed class OutputLoggerProvider : ILoggerProvider
             catch (Exception failure)
             {
                 // The logger would pass this on to the run.
-                message = $"The message could not be formatted: {failure.GetType().Name}";
+                message = $"The message could not be formatted: {failure.GetType().DisplayName()}";
             }
 
             Output?.Add(logLevel, category, message);
         }
 
-        private static string Describe(Exception exception) => $"{exception.GetType().Name}: {OutputText.Start(exception.Message)}";
+        private static string Describe(Exception exception) =>
+            $"{exception.GetType().DisplayName()}: {OutputText.Start(exception.Message)}";
     }
 }

@@ -11,7 +11,7 @@ internal sealed class RunFailedException(string message, bool isInterruption = f
     /// <summary>The text for the job's record. Anybody can read that, so of other exceptions it has only the type.</summary>
     public static string Describe(Exception failure)
     {
-        string text = OneLine.Of(failure is RunFailedException ? failure.Message : failure.GetType().Name);
+        string text = OneLine.Of(failure is RunFailedException ? failure.Message : failure.GetType().DisplayName());
         return text[..Math.Min(text.Length, ScheduleFormat.MaxTextLength)];
     }
 }

@@ -46,7 +46,7 @@ internal sealed record JobWork : LeaderWork
 
     /// <summary>Returns why this host's job cannot run in the election of its first name, or null.</summary>
     public static string? ProblemOfRename(HostedElection hosted, string firstName) => FindSingleTokenFence(hosted) is { } unfit
-        ? $"{unfit.GetType().Name} keeps one token, and would refuse those of '{firstName}'. "
+        ? $"{unfit.GetType().DisplayName()} keeps one token, and would refuse those of '{firstName}'. "
             + "Keep the job's first name, or use FenceDbContext or WithSqlFence."
         : null;
 

@@ -9,7 +9,7 @@ internal sealed class HostedServiceCheck(HostedElection hosted, HostedServiceSou
     private readonly ServiceNode _registered = hosted.WorkServices.Graph.Find(source.Type, key: null);
     private readonly HashSet<Type> _suspects = [];
 
-    private string Name => source.Type.Name;
+    private string Name => source.Type.DisplayName();
 
     /// <summary>Returns why the host must not start, or null. What is only likely to be wrong is logged.</summary>
     public string? FindProblem(Func<HostedElection, string?> checkConstructor)

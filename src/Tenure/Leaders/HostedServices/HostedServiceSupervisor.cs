@@ -13,7 +13,7 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
     private ServiceActivity? _activity;
     private bool _hasWarned;
 
-    private string Name => source.Type.Name;
+    private string Name => source.Type.DisplayName();
 
     /// <summary>Ends only with an exception: that of the service, or the cancellation.</summary>
     public async Task RunAsync(WorkScope scope, CancellationToken lost)

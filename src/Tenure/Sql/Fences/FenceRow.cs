@@ -366,11 +366,10 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         string method = Kind == FenceRowKind.Election
             ? $"{nameof(SqlFence)}.{nameof(SqlFence.ProvisionAsync)}"
             : $"{nameof(SqlFence)}.{nameof(SqlFence.ForGroup)}(name).{nameof(SqlFence.ProvisionAsync)}";
-        string message = $"The table {table.Name} has no fence for {Subject}. Create one once, by hand: {method}. {Advice}. "
-            + ScriptAdvice.ForTenants;
+        string script = ScriptAdvice.ScriptForFence(table, ProvisionedName, Kind == FenceRowKind.Group);
+        string message = $"The table {table.Name} has no fence for {Subject}. Create it once: call {method}, or {script}.";
         if (missingTable is null && Provider.HiddenRowAdvice is not null) message += $" {Provider.HiddenRowAdvice}";
-        if (missingTable is null) message += $" {TenureTables.ResetAdvice}";
-        return new FenceException(FenceProblem.NotProvisioned, message, missingTable);
+        return new FenceException(FenceProblem.NotProvisioned, $"{message} {ScriptAdvice.OtherCauses}", missingTable);
     }
 
     public DbCommand Command(string text, DbTransaction? transaction = null, FencingToken? token = null)

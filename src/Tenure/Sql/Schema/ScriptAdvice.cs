@@ -3,7 +3,8 @@ namespace Tenure;
 /// <summary>The sentences of error messages that say how to get the script of <see cref="TenureTables"/>.</summary>
 internal static class ScriptAdvice
 {
-    public const string ForTenants = "Each tenant's database needs the fence too.";
+    /// <summary>Ends the advice for a missing fence, which has only the common cause: nobody has created it.</summary>
+    public const string OtherCauses = "For other causes, see docs/start/troubleshooting.md.";
 
     private const string Purpose = "To create all that is missing, ";
 
@@ -11,21 +12,26 @@ internal static class ScriptAdvice
     /// <param name="schema">The schema of PostgreSQL's elections; null for the default.</param>
     /// <param name="table">The table of elections; null for the default.</param>
     public static string ForElections(SqlProvider provider, string? schema, string? table) =>
-        Purpose + Ways(provider, Flag("--election-schema", schema) + Flag("--election-table", table));
+        Purpose + Ways(Script(provider, Flag("--election-schema", schema) + Flag("--election-table", table)));
 
     public static string ForFence(FenceTable table, string? scope, bool isGroup) => Purpose + WaysForFence(table, scope, isGroup);
 
     /// <summary>The end of a sentence.</summary>
-    public static string WaysForFence(FenceTable table, string? scope, bool isGroup)
+    public static string WaysForFence(FenceTable table, string? scope, bool isGroup) => Ways(ScriptForFence(table, scope, isGroup));
+
+    /// <summary>The end of a sentence, without the way of EF Core.</summary>
+    public static string ScriptForFence(FenceTable table, string? scope, bool isGroup)
     {
         bool isDefault = table.Name == table.Provider.Fences(SqlFenceOptions.DefaultTable).Name;
         string fence = Flag(isGroup ? "--group" : "--scope", scope);
-        return Ways(table.Provider, fence + Flag("--table", isDefault ? null : table.Name));
+        return Script(table.Provider, fence + Flag("--table", isDefault ? null : table.Name));
     }
 
-    private static string Ways(SqlProvider provider, string flags) =>
-        "add modelBuilder.HasTenureTables and a migration in EF Core (EnsureCreated skips a database that has any table), "
-        + "or apply the output of "
+    private static string Ways(string script) =>
+        $"add modelBuilder.HasTenureTables and a migration in EF Core (EnsureCreated skips a database that has any table), or {script}";
+
+    private static string Script(SqlProvider provider, string flags) =>
+        "apply the output of "
         + $"`tenure fence sql {provider.CommandLineNames[^1]} --all{flags}{(provider.HasUsers ? " --grant USER" : "")}`";
 
     /// <summary>Quotes the value for a shell if it needs that.</summary>

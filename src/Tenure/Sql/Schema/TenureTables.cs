@@ -13,8 +13,6 @@ public sealed class TenureTables
     /// </summary>
     internal const int Version = 1;
 
-    internal const string ResetAdvice = $"A tool that resets a test's database must keep the tables of {nameof(TenureTables)}.Names.";
-
     /// <summary>The elections, jobs and job sets that get a fence.</summary>
     public IReadOnlyList<string> Fences { get; init; } = [];
 

@@ -37,7 +37,7 @@ internal sealed class JobSetWorkload : IWorkload
 
     public string? ProblemOf(IFence fence) => fence is IMultiElectionFence
         ? null
-        : $"{fence.GetType().Name} keeps one token, but each job has its own. Use FenceDbContext or WithSqlFence, "
+        : $"{fence.GetType().DisplayName()} keeps one token, but each job has its own. Use FenceDbContext or WithSqlFence, "
             + "or register the job that needs this fence by itself, with AddLeaderElection and RunOnSchedule.";
 
     public IEnumerable<string> StartupProblems(HostedElection hosted)
