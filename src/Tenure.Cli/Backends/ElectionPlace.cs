@@ -10,28 +10,31 @@ namespace Tenure.Cli.Backends;
 /// </summary>
 internal sealed class ElectionPlace
 {
-    /// <summary>The common part of the help texts of all election commands.</summary>
-    public const string About = """
-        --backend chooses the service that holds the election. Each service has its own options and variables:
-          local      --directory: a directory of this machine
-          etcd       --endpoints URL,… or ETCDCTL_ENDPOINTS; also ETCDCTL_USER (NAME:PASSWORD), ETCDCTL_PASSWORD, ETCDCTL_CACERT,
-                     ETCDCTL_CERT and ETCDCTL_KEY
-          zookeeper  --endpoints HOST:PORT,…[/PATH]
-          postgres   --connection or TENURE_POSTGRES: Npgsql's connection string. Settings that it does not contain come from the
-                     variables of psql: PGHOST, PGDATABASE, PGUSER, PGPASSWORD, PGSSLMODE, … The password may also be in ~/.pgpass
-                     --schema and --table choose the table of elections
-          redis      --connection or TENURE_REDIS: a connection string of StackExchange.Redis, or a redis:// or
-                     rediss:// URL; also --key-prefix and --wait-if-missing. Valkey works too
-          mysql      --connection or TENURE_MYSQL: MySqlConnector's connection string, also for MariaDB; --table
-          sqlite     --connection or TENURE_SQLITE, such as "Data Source=elections.db"; --table
-          consul     --endpoints URL,… or CONSUL_HTTP_ADDR; also CONSUL_HTTP_TOKEN
-          kubernetes --kubeconfig, --context and --namespace; by default the settings of kubectl, or a pod's service account
-          embedded   --peers, --name and --data-dir: the processes of `tenure run` are the cluster, and there is no other service.
-                     It works as long as a majority of them runs, and only its members can ask who leads
-          azure-blobs --container, and --connection or AZURE_STORAGE_CONNECTION_STRING; --key-prefix
-          s3         --bucket and --key-prefix; for a store other than Amazon's --endpoints URL or AWS_ENDPOINT_URL.
-                     The region and the credentials are those of the AWS SDK: AWS_REGION, AWS_ACCESS_KEY_ID, …
-        """;
+    public const string About = "--backend chooses the service that holds the election. By default the other options decide. "
+        + $"Without them it is etcd if {CommonOptions.EndpointsVariable} is set, and local otherwise.";
+
+    /// <summary>The options and variables of each service, for <c>tenure help backends</c>.</summary>
+    public static readonly (string Name, string Text)[] Summaries =
+    [
+        ("local", "--directory: a directory of this machine"),
+        ("etcd", "--endpoints URL,… or ETCDCTL_ENDPOINTS; also ETCDCTL_USER (NAME:PASSWORD), ETCDCTL_PASSWORD, ETCDCTL_CACERT, "
+            + "ETCDCTL_CERT and ETCDCTL_KEY"),
+        ("zookeeper", "--endpoints HOST:PORT,…[/PATH]"),
+        ("postgres", "--connection or TENURE_POSTGRES: Npgsql's connection string. Settings that it does not contain come from the "
+            + "variables of psql: PGHOST, PGDATABASE, PGUSER, PGPASSWORD, PGSSLMODE, … The password may also be in ~/.pgpass. "
+            + "--schema and --table choose the table of elections"),
+        ("redis", "--connection or TENURE_REDIS: a connection string of StackExchange.Redis, or a redis:// or rediss:// URL; "
+            + "also --key-prefix and --wait-if-missing. Valkey works too"),
+        ("mysql", "--connection or TENURE_MYSQL: MySqlConnector's connection string, also for MariaDB; --table"),
+        ("sqlite", "--connection or TENURE_SQLITE, such as \"Data Source=elections.db\"; --table"),
+        ("consul", "--endpoints URL,… or CONSUL_HTTP_ADDR; also CONSUL_HTTP_TOKEN"),
+        ("kubernetes", "--kubeconfig, --context and --namespace; by default the settings of kubectl, or a pod's service account"),
+        ("embedded", "--peers, --name and --data-dir: the processes of `tenure run` are the cluster, and there is no other service. "
+            + "It works as long as a majority of them runs, and only its members can ask who leads"),
+        ("azure-blobs", "--container, and --connection or AZURE_STORAGE_CONNECTION_STRING; --key-prefix"),
+        ("s3", "--bucket and --key-prefix; for a store other than Amazon's --endpoints URL or AWS_ENDPOINT_URL. "
+            + "The region and the credentials are those of the AWS SDK: AWS_REGION, AWS_ACCESS_KEY_ID, …"),
+    ];
 
     private static readonly Option<string[]> Endpoints = new("--endpoints")
     {
@@ -61,9 +64,9 @@ internal sealed class ElectionPlace
 
     private static readonly Option<string?> Backend = new("--backend")
     {
-        Description = $"The backend for the election. By default the other options decide; without them it is {EtcdService.BackendName} if "
-            + $"${CommonOptions.EndpointsVariable} is set, and {LocalService.BackendName} otherwise.",
-        HelpName = string.Join('|', Services.Select(service => service.Name)),
+        Description = "Where the election is held. For the backends and their options, such as --endpoints and --connection, "
+            + "see `tenure help backends`.",
+        HelpName = "NAME",
         CustomParser = result =>
         {
             string text = CommonOptions.Text(result);
@@ -72,17 +75,19 @@ internal sealed class ElectionPlace
         },
     };
 
+    /// <summary>The options of all services. The help shows them on a page of their own.</summary>
+    public static IReadOnlyList<Option> Places { get; } = [.. Services.SelectMany(service => service.Where).Distinct()];
+
     /// <summary>Adds these options to a command, and checks that they belong to the same service.</summary>
     /// <param name="forAllServices">An option of one service that this command also accepts with the others.</param>
     public static void AddTo(Command command, Option? forAllServices = null)
     {
         command.Add(Backend);
-        Option[] places = [.. Services.SelectMany(service => service.Where).Distinct()];
-        foreach (Option place in places) command.Add(place);
+        foreach (Option place in Places) command.Add(place);
         command.Validators.Add(result =>
         {
             if (Of(result.GetResult) is not { } chosen) return;
-            IEnumerable<Option> others = places.Except(chosen.Where).Where(place => place != forAllServices);
+            IEnumerable<Option> others = Places.Except(chosen.Where).Where(place => place != forAllServices);
             foreach (Option other in others.Where(place => IsGiven(result.GetResult(place))))
                 result.AddError($"{other.Name} is for --backend {Users(other)}, but this election uses {chosen.Name}");
         });

@@ -16,7 +16,7 @@ namespace Tenure.Cli.Lift;
 /// </summary>
 internal static class LiftCommand
 {
-    private const string About = $"""
+    private const string About = """
         Lift the tokens of an election above a number, after a move to another service or a restore.
 
         Pass the highest token that any fence of the election has seen:
@@ -24,8 +24,6 @@ internal static class LiftCommand
 
         The command joins the election, and waits for its turn. It deposes nobody, and never lowers a token.
         For a job set, it lifts the jobs that its replicas have stored. With SQL fences, `tenure repair` finds the numbers itself.
-
-        {ElectionPlace.About}
         """;
 
     public static Command Create()
@@ -33,8 +31,8 @@ internal static class LiftCommand
         Argument<string> election = CommonOptions.Election();
         Option<long> above = CommonOptions.TokenNumber("--above", "All later tokens are higher than this number.");
         above.Required = true;
-        Option<int> timeout = CommonOptions.Number(
-            "--timeout", "How long to wait for the current leadership to end.", 1, 86400, 60, "seconds");
+        Option<int> timeout = CommonOptions.Seconds(
+            "--timeout", "How long to wait for the current leadership to end.", 1, 86400, 60);
         Option<bool> json = CommonOptions.Json();
         var command = new Command("lift", About) { election, above, timeout, json };
         ElectionPlace.AddTo(command);
