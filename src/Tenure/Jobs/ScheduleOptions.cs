@@ -27,7 +27,7 @@ public sealed class ScheduleOptions : IOptionTable
     public MissedTicks Missed { get; set; }
 
     /// <summary>
-    /// How often a tick may start; by default 1, which means at most once. With more, a tick that has failed or was
+    /// How often a tick may start; by default 3 with <c>AddTenure</c>, and otherwise 1. With more than 1, a tick that has failed or was
     /// interrupted starts again, on whichever replica leads, before any later tick. Make the job idempotent then.
     /// Up to ten interruptions by a planned stop then use no attempt.
     /// </summary>
