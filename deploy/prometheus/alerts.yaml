@@ -1,5 +1,6 @@
 # Alerts for services that use Tenure's library. They name no job or election, so use them as they are: add this file to
 # `rule_files` in prometheus.yml, or put its groups into the `spec` of a PrometheusRule. See docs/start/production.md.
+# kube-prometheus-stack reads that rule, and your PodMonitor, only if they have its label `release`.
 #
 # The labels `namespace` and `job` keep services and environments apart. If other labels do that for you, add them to
 # each `by` and `on`.
@@ -14,6 +15,16 @@ groups:
         annotations:
           summary: "{{ $labels.tenure_election }} in {{ $labels.job }} has the problem {{ $labels.tenure_problem }}."
           description: The dashboard and the health check's description have the cause and the fix.
+
+      # Work that fails only every few minutes has gaps in its problem work_failing, which restart the rule above.
+      - alert: TenureWorkKeepsFailing
+        expr: >
+          sum by (namespace, job, tenure_election) (increase(tenure_leadership_losses_total{tenure_reason="work_failed"}[1h])) > 2
+          or sum by (namespace, job, tenure_election) (increase(tenure_group_partitions_failures_total[1h])) > 2
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.tenure_election }} in {{ $labels.job }} has failed repeatedly within an hour."
+          description: The log has the exceptions.
 
       # A service without replicas reports no problem. The first part finds one service among several for a day, and the
       # second part fires for as long as Prometheus has no metric of Tenure at all.
@@ -37,7 +48,8 @@ groups:
           description: Run the tick again on the dashboard, or dismiss it.
 
       # A pause is no problem, but is easy to forget. A job that never had a next tick runs only by hand, and one that has
-      # no count of failed ticks was removed from the code.
+      # no count of failed ticks was removed from the code. OpenTelemetry before 1.15.1 keeps exporting a paused job's
+      # next tick, so this rule needs that version.
       - alert: TenureJobIsPaused
         expr: >
           group by (namespace, job, tenure_election) (last_over_time(tenure_job_next_tick_timestamp_seconds[7d]))

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
 using MySqlConnector;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
@@ -45,6 +46,34 @@ public sealed class TelemetryTests
         await Eventually.IsTrueAsync("the campaign is traced", () => spans.Recorded.Any(span => span.OperationName == "tenure.campaign"));
         host.Services.GetRequiredService<MeterProvider>().ForceFlush();
         metrics.Exported.ShouldContain(TenureDiagnostics.Leaderships);
+    }
+
+    [Fact]
+    public async Task The_examples_of_the_reference_add_metrics_a_health_check_and_a_ledger()
+    {
+        new ManualPage("docs/reference/health-and-metrics.md").ShouldHaveItsCodeInThisFile();
+        new ManualPage("docs/reference/events.md").ShouldHaveItsCodeInThisFile();
+        using TempFolder folder = new();
+        string logFolder = folder.FullName;
+        MetricNames exported = new();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddLeaderElection("billing").UseInMemory().RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
+        builder.Services.AddOpenTelemetry().WithMetrics(meters => meters.AddReader(new BaseExportingMetricReader(exported)));
+        builder.Services.AddOpenTelemetry()
+            .WithMetrics(metrics => metrics.AddMeter(TenureDiagnostics.MeterName))
+            .WithTracing(traces => traces.AddSource(TenureDiagnostics.ActivitySourceName));
+        builder.Services.AddHealthChecks().AddLeaderElection("billing");
+        builder.Logging.AddTenureLedger(Path.Combine(logFolder, "ledger.jsonl"));
+        using IHost host = builder.Build();
+
+        await host.StartAsync();
+
+        await Eventually.IsTrueAsync("the ledger has the victory", async token =>
+            (await File.ReadAllTextAsync(folder["ledger.jsonl"], token)).Contains("\"Elected\""));
+        (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries.Keys.ShouldBe(["election-billing"]);
+        host.Services.GetRequiredService<MeterProvider>().ForceFlush();
+        exported.Exported.ShouldContain(TenureDiagnostics.Leaderships);
+        await host.StopAsync();
     }
 
     [Fact]

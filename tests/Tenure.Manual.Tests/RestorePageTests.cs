@@ -40,6 +40,23 @@ public sealed class RestorePageTests : IDisposable
     }
 
     [Fact]
+    public async Task The_command_names_a_new_database_and_its_advice_dismisses_the_lost_tick()
+    {
+        await RunOnceAndDeleteAsync("shop.db*");
+        using IHost app = await StartAsync();
+        ScheduledJob job = app.Services.GetRequiredService<ScheduledJob>();
+        await Eventually.IsTrueAsync("a tick is lost", async token => await job.GetStatusAsync(token) is { LostTicks: [_] });
+        string[] repair = ["repair", "--backend", "sqlite", "--connection", $"Data Source={_folder["shop.tenure.db"]}"];
+
+        CommandOutput refused = await TenureCommand.RunAsync([.. repair, "--fence-connection", ConnectionString]);
+
+        refused.ErrorText.ShouldContain("shop.db'; if you have created it anew, pass --no-fence");
+        (await TenureCommand.RunAsync([.. repair, "--no-fence", "--dismiss-lost", "--apply"])).ShouldSucceed();
+        (await job.GetStatusAsync())!.LostTicks.ShouldBeEmpty();
+        await app.StopAsync();
+    }
+
+    [Fact]
     public async Task A_repair_in_code_lets_a_job_run_after_its_elections_were_replaced()
     {
         await RunOnceAndDeleteAsync("shop.tenure.db*");

@@ -94,11 +94,14 @@ internal sealed class StoredApplication(ParseResult parsed, DbDataSource? fences
         if (fences is null) return FenceCatalog.Of([]);
         SqlFence fence = new(AnyName, _options);
         await using DbConnection connection = await fences.OpenConnectionAsync(cancellationToken);
-        string database = $"the database '{connection.Database}'";
+        // Each file of SQLite has a database with this name.
+        string database = $"the database '{(connection.Database == "main" ? connection.DataSource : connection.Database)}'";
         try
         {
             FenceCatalog catalog = await fence.ReadCatalogAsync(connection, cancellationToken);
-            return catalog.HasTokens ? catalog : throw WrongUsage($"no leader has ever used a fence in {database}; {FencePlace.Advice}");
+            return catalog.HasTokens ? catalog : throw WrongUsage(
+                $"no leader has ever used a fence in {database}; if you have created it anew, pass --no-fence, "
+                + "and otherwise name the database of the fences with --fence-connection");
         }
         catch (DbException exception) when (fence.Classify(connection, exception) == SqlErrorKind.NoTable)
         {

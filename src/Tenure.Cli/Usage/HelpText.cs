@@ -20,7 +20,7 @@ internal sealed class HelpText(int width)
     private const int MinWidth = 60;
 
     private const string AboutTime =
-        "TIME is a duration such as 500ms, 30s, 5m or 1h30m. A number alone has the unit that its option names.";
+        "TIME is a duration such as 500ms, 30s, 5m or 1h30m. If an option names a unit, a number alone has that unit.";
 
     private readonly List<string> _lines = [];
 

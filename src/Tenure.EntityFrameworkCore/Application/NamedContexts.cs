@@ -42,14 +42,14 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         if (found.Database is null && application.Tenants is not null)
         {
             throw new UnknownClientException(
-                $"{application} finds no database of {found.Context.Name} for its elections: if only the tenants have one, "
+                $"{application} finds no database of {found.Context.DisplayName()} for its elections: if only the tenants have one, "
                 + "also call AddTenure with a context that needs no tenant.");
         }
 
         if (found.Database is { IsRelational: false }) return null;
         return found.SearchPaths <= 1 ? SourceIn(host) : throw new UnknownClientException(
             $"{application} names contexts with different search paths: choose the one for the elections with "
-            + $"ConfigureElections(election => election.UsePostgres<{found.Context.Name}>()).");
+            + $"ConfigureElections(election => election.UsePostgres<{found.Context.DisplayName()}>()).");
     }
 
     /// <summary>
@@ -161,7 +161,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         if (located.FirstOrDefault(each => each.Database != first.Database).Context is not { } other)
             return new(first.Context, first.Database, located.Select(each => SearchPathOf(each.Context)).Distinct().Count());
         throw new UnknownClientException(
-            $"{application} names {first.Context.Name} and {other.Name}, which connect to different databases: "
+            $"{application} names {first.Context.DisplayName()} and {other.DisplayName()}, which connect to different databases: "
             + "give both the same server and database, or give each database an application with a name of its own.");
 
         object? SearchPathOf(Type context)

@@ -79,7 +79,7 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
     private void WarnOfDependency(Type context, WorkServices host)
     {
         if (FindWritingDependency(context, host) is { } service && host.Unprotected.IsFirst((context, service)))
-            host.Logger.DependencyNotFenced(election, context.Name, service.Name);
+            host.Logger.DependencyNotFenced(election, context.DisplayName(), service.DisplayName());
     }
 
     private sealed class LeaderFactory<TContext>(

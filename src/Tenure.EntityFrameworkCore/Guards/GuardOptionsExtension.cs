@@ -44,7 +44,7 @@ internal sealed class GuardOptionsExtension(ImmutableDictionary<Type, Type> repl
         {
             if (OtherReplacements(options.FindExtension<CoreOptionsExtension>()!, service, wrapper).Any())
                 throw new NotSupportedException(
-                    $"The options replace {service.Name}, so migrations would create no guards and none of Tenure's tables. "
+                    $"The options replace {service.DisplayName()}, so migrations would create no guards and none of Tenure's tables. "
                     + "Call UseTableGuards() after that.");
         }
     }

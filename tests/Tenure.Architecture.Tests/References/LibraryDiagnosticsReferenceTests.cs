@@ -26,13 +26,14 @@ public sealed partial class LibraryDiagnosticsReferenceTests
         .Distinct()
         .ShouldList(Repository.Captures("src/Tenure/", DiagnosticName()).Except(NotExported));
 
-    /// <summary>For Prometheus, OpenTelemetry replaces the dots in a name, and appends its unit.</summary>
+    /// <summary>For Prometheus, OpenTelemetry replaces the dots in a name, and appends its unit, or "total" for a counter.</summary>
     [Fact]
     public void The_alerts_select_only_metrics_that_exist()
     {
         string[] selected = [.. SelectedMetric().Matches(Repository.Read("deploy/prometheus/alerts.yaml")).Select(match => match.Value)];
         IEnumerable<string> exported = CreateInstruments()
-            .Select(each => each.Name.Replace('.', '_') + (each.Unit == "s" ? "_seconds" : ""));
+            .Select(each => each.Name.Replace('.', '_') + (each.Unit == "s" ? "_seconds" : "")
+                + (KindOf(each) == "counter" ? "_total" : ""));
 
         selected.ShouldNotBeEmpty();
         selected.Except(exported).ShouldBeEmpty();
@@ -116,6 +117,6 @@ public sealed partial class LibraryDiagnosticsReferenceTests
     [GeneratedRegex(@"(?:new EndCause|\.Cause = new)\(([^)]+)\)(?!\s*\{\s*LogEnd)")]
     private static partial Regex EndCause();
 
-    [GeneratedRegex(@"tenure_(election|job|group)_\w+")]
+    [GeneratedRegex(@"tenure_(election|job|group|leadership)_\w+")]
     private static partial Regex SelectedMetric();
 }

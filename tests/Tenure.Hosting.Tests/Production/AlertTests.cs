@@ -12,6 +12,7 @@ namespace Tenure.Hosting.Tests.Production;
 public sealed partial class AlertTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(12);
+    private static readonly TimeSpan Retries = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan NextDay = TimeSpan.FromHours(25);
 
     private readonly TempFolder _folder = new(inMemory: true);
@@ -84,6 +85,31 @@ public sealed partial class AlertTests : IAsyncLifetime, IDisposable
         await Alerts.ShouldBeAsync(_sound, await ReportsAsync("outbox work_failing"), Soon, "TenureHasAProblem outbox work_failing");
     }
 
+    /// <summary>Work that fails rarely has no problem most of the time, so Prometheus gets only the counter.</summary>
+    [SkippableTheory]
+    [InlineData("outbox", "tenure_leadership_losses_total")]
+    [InlineData("imports", "tenure_group_partitions_failures_total")]
+    public async Task Repeated_failures_fire_without_a_lasting_problem(string work, string counter)
+    {
+        _failing = work;
+        await StopAsync();
+        await StartAsync();
+
+        Dictionary<string, string> first = await FailsAsync(times: 1);
+        Dictionary<string, string> later = await FailsAsync(times: Count(first) + 4);
+
+        await Alerts.ShouldBeAsync(first, later, Soon, $"TenureWorkKeepsFailing {work}");
+        await Alerts.ShouldBeAsync(first, later, TimeSpan.FromHours(2));
+
+        bool IsCounter(KeyValuePair<string, string> sample) =>
+            sample.Key.StartsWith(counter, StringComparison.Ordinal) && sample.Key.Contains($"\"{work}\"");
+
+        int Count(Dictionary<string, string> scrape) => scrape.Where(IsCounter).Sum(sample => int.Parse(sample.Value));
+
+        async Task<Dictionary<string, string>> FailsAsync(int times) => _sound.Where(sample => !IsCounter(sample))
+            .Concat((await ScrapeAsync("the work has failed", scrape => Count(scrape) >= times)).Where(IsCounter)).ToDictionary();
+    }
+
     [SkippableFact]
     public async Task A_restore_that_has_lost_a_commit_fires()
     {
@@ -143,7 +169,7 @@ public sealed partial class AlertTests : IAsyncLifetime, IDisposable
         builder.Services.AddOpenTelemetry()
             .WithMetrics(metrics => metrics.AddPrometheusExporter(exporter => exporter.ScrapeResponseCacheDurationMilliseconds = 0));
         builder.Services.AddTenure<Reports>("shop")
-            .ConfigureElections(election => election.Configure(TestHost.Sturdy))
+            .ConfigureElections(election => election.Configure(TestHost.Sturdy).Configure(options => options.RetryDelay = Retries))
             .MigrateAtStartup()
             .RunWhileLeader<Reports>("outbox", (_, token) => Task.Delay(Timeout.Infinite, Unless("outbox", token)))
             .AddAtomicJob<Reports>("report", "@yearly", (db, token) => db.AddRangeAsync([new Report(0)], Unless("report", token)),
@@ -152,7 +178,7 @@ public sealed partial class AlertTests : IAsyncLifetime, IDisposable
             .AddJob<Reports>("manual", "@never", (_, _) => Task.CompletedTask)
             .UseTenants<Reports>((_, _) => Task.FromResult<List<string>>(["acme"]))
             .AddTenantJob<Reports>("cleanup", "@yearly", (_, _, _) => Task.CompletedTask)
-            .RunForEachTenant<Reports>("imports", (_, _, token) => Task.Delay(Timeout.Infinite, token));
+            .RunForEachTenant<Reports>("imports", (_, _, token) => Task.Delay(Timeout.Infinite, Unless("imports", token)));
         _app = builder.Build();
         _app.MapPrometheusScrapingEndpoint();
         await _app.StartAsync();

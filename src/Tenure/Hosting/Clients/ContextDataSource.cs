@@ -40,7 +40,7 @@ internal sealed class ContextDataSource : DbDataSource
         }
         catch (Exception exception)
         {
-            throw new UnknownClientException($"the database of {context.Name} cannot be found: {Describe(exception)}");
+            throw new UnknownClientException($"the database of {context.DisplayName()} cannot be found: {Describe(exception)}");
         }
 
         ConnectionString = _original.ConnectionString;
@@ -133,7 +133,7 @@ internal sealed class ContextDataSource : DbDataSource
         try
         {
             DbConnection connection = ConnectionOf(scope.ServiceProvider.GetService(context)
-                ?? throw new NotSupportedException($"it is not registered; call AddDbContext<{context.Name}>"));
+                ?? throw new NotSupportedException($"it is not registered; call AddDbContext<{context.DisplayName()}>"));
             return string.IsNullOrEmpty(connection.ConnectionString)
                 ? throw new NotSupportedException("it has no connection string")
                 : Copy(connection);

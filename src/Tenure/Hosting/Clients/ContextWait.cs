@@ -21,7 +21,7 @@ internal static class ContextWait
     {
         if (host.GetService<IHostApplicationLifetime>() is not { ApplicationStarted.IsCancellationRequested: false } lifetime) return;
         if (DocumentTool.IsRunning || FindOutage(host, context) is not { } outage) return;
-        host.GetRequiredService<ILogger<LeaderElection>>().ContextAwaited(context.Name, OneLine.Of(outage.Message).TrimEnd('.'));
+        host.GetRequiredService<ILogger<LeaderElection>>().ContextAwaited(context.DisplayName(), OneLine.Of(outage.Message).TrimEnd('.'));
         TimeSpan limit = host.GetRequiredService<IOptions<HostOptions>>().Value.StartupTimeout;
         long began = Stopwatch.GetTimestamp();
         do
@@ -29,7 +29,7 @@ internal static class ContextWait
             bool isStopping = lifetime.ApplicationStopping.WaitHandle.WaitOne(Pause);
             bool isLate = limit != Timeout.InfiniteTimeSpan && Stopwatch.GetElapsedTime(began) > limit;
             if (!isStopping && !isLate) continue;
-            OperationCanceledException stop = new($"The start has ended while {context.Name} could not reach its database.");
+            OperationCanceledException stop = new($"The start has ended while {context.DisplayName()} could not reach its database.");
             if (isStopping) StartupStop.PrepareExit(stop);
             throw stop;
         }

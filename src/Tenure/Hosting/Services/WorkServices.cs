@@ -111,14 +111,14 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
             Logger.ContainerNotFenced(election.Name, host.GetType().DisplayName(), _binding.Name);
         if (election.PerLeadership.FirstOrDefault(type => host.GetServices<IHostedService>().Any(type.IsInstanceOfType)) is { } hosted)
         {
-            return $"{hosted.Name} is a hosted service, and nothing would start the instance that "
+            return $"{hosted.DisplayName()} is a hosted service, and nothing would start the instance that "
                 + $"{nameof(LeaderElectionBuilder.CreatePerLeadership)} creates. Replace its AddHostedService with RunWhileLeader.";
         }
 
         Type? unfit = election.PerLeadership.FirstOrDefault(type => Graph.Find(type, key: null) is { Factory: null, Construction: null });
         return unfit is not null
-            ? $"{nameof(LeaderElectionBuilder.CreatePerLeadership)} cannot create a {unfit.Name}. Register it and its dependencies, "
-                + "by its class or with a factory, and not as an instance."
+            ? $"{nameof(LeaderElectionBuilder.CreatePerLeadership)} cannot create a {unfit.DisplayName()}. "
+                + "Register it and its dependencies, by its class or with a factory, and not as an instance."
             : null;
     }
 
@@ -129,7 +129,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         ServiceNode node = Graph.Find(work, key: null);
         if (node.IsSingleton && !IsPerLeadership(node))
         {
-            if (_examined.TryAdd(node, true)) Logger.SingletonWork(election.Name, work.Name, _binding.Name);
+            if (_examined.TryAdd(node, true)) Logger.SingletonWork(election.Name, work.DisplayName(), _binding.Name);
             return;
         }
 
@@ -150,7 +150,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         if (ClientOf(node.Type) is { } client)
         {
             bool isFenced = node.Key is null && _binding.CanBind(node.Type);
-            if (!isFenced && Unprotected.IsFirst(client)) Logger.DataSourceNotFenced(election.Name, client.Name);
+            if (!isFenced && Unprotected.IsFirst(client)) Logger.DataSourceNotFenced(election.Name, client.DisplayName());
             return;
         }
 

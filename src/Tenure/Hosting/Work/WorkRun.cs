@@ -224,8 +224,9 @@ internal sealed class WorkRun : IDisposable
         // The creations of a service and of its dependencies expire together.
         if (Interlocked.Exchange(ref _isGivenUp, true)) return;
         ElectionContext context = _election.Context;
-        context.Failures.For(service.Name).CreationHangs(Leadership.Token.Scope, service.Name, CreationLimit, Leadership.Token.Number);
-        if (EndPolicy?.TryGiveUp($"a timeout of the creation of {service.Name}") != true) Leadership.Stall(CreationLimit);
+        string name = service.DisplayName();
+        context.Failures.For(name).CreationHangs(Leadership.Token.Scope, name, CreationLimit, Leadership.Token.Number);
+        if (EndPolicy?.TryGiveUp($"a timeout of the creation of {name}") != true) Leadership.Stall(CreationLimit);
     }
 
     private void ReportOverdue()

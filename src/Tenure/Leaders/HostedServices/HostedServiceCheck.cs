@@ -48,13 +48,14 @@ internal sealed class HostedServiceCheck(HostedElection hosted, HostedServiceSou
             InnerService[] inner = [.. InnerService.FindIn(outer).Where(each => IsOfClass(each.Service))];
             if (inner.Any(IsStartedByHolder))
             {
-                return $"{Name} is also hosted inside {wrapper.Name}, so every replica would run it. Remove the AddHostedService or "
-                    + $"IHostedService registration of {Name}. To keep the wrapper, register it with AddHostedService and a factory, "
-                    + "and give its class to RunWhileLeader instead.";
+                return $"{Name} is also hosted inside {wrapper.DisplayName()}, so every replica would run it. "
+                    + $"Remove the AddHostedService or IHostedService registration of {Name}. To keep the wrapper, "
+                    + "register it with AddHostedService and a factory, and give its class to RunWhileLeader instead.";
             }
 
             bool isSuspect = inner.Length > 0 || wrapper.GenericTypeArguments.Contains(source.Type);
-            if (isSuspect && _suspects.Add(wrapper)) hosted.WorkServices.Logger.ServiceMayBeWrapped(hosted.Name, wrapper.Name, Name);
+            if (isSuspect && _suspects.Add(wrapper))
+                hosted.WorkServices.Logger.ServiceMayBeWrapped(hosted.Name, wrapper.DisplayName(), Name);
         }
 
         return null;
