@@ -47,7 +47,7 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
 
     /// <summary>
     /// Whether the library creates the table if it does not exist; by default true. To create it by hand, use the
-    /// statement in docs/backends/postgres.md.
+    /// statement in docs/reference/tables.md.
     /// </summary>
     public bool CreateTable { get; set; } = true;
 

@@ -108,6 +108,16 @@ public sealed class RefusalTests(SharedPostgres shared) : ElectionTestBase, ICla
         refused.ShouldContain("CREATE TABLE IF NOT EXISTS \"public\".\"humble\" ( election text PRIMARY KEY");
     }
 
+    [Fact]
+    public void The_manual_has_the_statement_that_creates_the_table()
+    {
+        string statement = new ManualPage("docs/reference/tables.md").Blocks("sql", "Create only the table of elections")[^1];
+
+        Words(statement).ShouldBe(Words(new ElectionTable("public", "tenure_election").Create));
+
+        static string[] Words(string text) => text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
+    }
+
     [SkippableFact]
     public async Task A_role_without_grants_on_the_table_is_shown_which_it_needs_and_with_them_it_leads()
     {

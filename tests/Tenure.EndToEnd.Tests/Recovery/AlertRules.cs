@@ -10,7 +10,8 @@ namespace Tenure.EndToEnd.Tests.Recovery;
 /// </summary>
 internal sealed partial class AlertRules
 {
-    private static readonly string Rules = new ManualPage("docs/server/monitoring.md").Blocks("yaml", "Alerts").Single();
+    private static readonly string Rules = new ManualPage("docs/server/monitoring.md").Blocks("yaml", "Alerts")
+        .Single(block => block.StartsWith("groups:", StringComparison.Ordinal));
 
     private readonly Func<Task<CommandOutput>>[] _targets;
     private Dictionary<string, double> _before = [];

@@ -118,7 +118,7 @@ public abstract class TableTests(Database database) : ElectionTestBase
             SqlDialect.Sqlite => 1,
             _ => 2,
         };
-        return new ManualPage("docs/backends/sql.md").Blocks("sql", "Create only the table of elections")[block]
+        return new ManualPage("docs/reference/tables.md").Blocks("sql", "Create only the table of elections")[block]
             .Replace("tenure_record", Table);
     }
 

@@ -91,7 +91,7 @@ public sealed class SqlServerSyntaxTests
 
     [Fact]
     public void The_statement_of_the_manual_parses() =>
-        ShouldParse(new ManualPage("docs/backends/sql.md").Blocks("sql", "Create only the table of elections")[2]);
+        ShouldParse(new ManualPage("docs/reference/tables.md").Blocks("sql", "Create only the table of elections")[2]);
 
     /// <summary>The exception has no public constructor, so this calls the driver's own factory.</summary>
     [Theory]

@@ -15,7 +15,7 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
 
     /// <summary>
     /// Whether a candidate creates the table if it does not exist; by default true. To create it yourself, use the
-    /// statement in docs/backends/sql.md.
+    /// statement in docs/reference/tables.md.
     /// </summary>
     public bool CreateTable { get; set; } = true;
 
