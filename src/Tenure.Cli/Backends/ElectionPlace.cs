@@ -64,8 +64,7 @@ internal sealed class ElectionPlace
 
     private static readonly Option<string?> Backend = new("--backend")
     {
-        Description = "Where the election is held. For the backends and their options, such as --endpoints and --connection, "
-            + "see `tenure help backends`.",
+        Description = "Where the election is held. For the names, see `tenure help backends`.",
         HelpName = "NAME",
         CustomParser = result =>
         {

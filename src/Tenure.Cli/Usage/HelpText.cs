@@ -44,6 +44,9 @@ internal sealed class HelpText(int width)
         (string, IList<Command>)[] groups = command is RootCommand ? CommandLine.Groups : [("Commands", command.Subcommands)];
         foreach ((string title, IList<Command> commands) in groups) AddSection(title, commands.Where(each => !each.Hidden).Select(Row));
         AddSection("Options", options.Where(option => option is not HelpOption).Select(Row).Append(("-h, --help", "Show this help.")));
+        // Readers and scripts search a command's help for a flag, so it names them all.
+        if (command.Options.Intersect(ElectionPlace.Places).Select(option => option.Name).ToArray() is [_, ..] places)
+            AddProse($"\nOptions of the backends, which `tenure help backends` describes:\n  {string.Join(", ", places)}");
         if (options.Any(option => option.HelpName?.Split('|')[0] == TimeUnit.HelpName)) AddProse($"\n{AboutTime}");
         return Text();
     }

@@ -47,7 +47,7 @@ public sealed class HelpTests
     }
 
     [Fact]
-    public void Each_flag_of_a_backend_is_only_on_the_page_that_its_commands_name()
+    public void A_command_names_each_flag_of_a_backend_and_the_page_that_describes_it()
     {
         string backends = HelpCommand.Page(Root, ["backends"]);
 
@@ -55,7 +55,8 @@ public sealed class HelpTests
         {
             string page = HelpCommand.Page(Root, [command.Name]);
             page.ShouldContain("`tenure help backends`");
-            page.ShouldNotContain("--kubeconfig");
+            page.ShouldNotContain("\n  --kubeconfig ");
+            command.Options.ShouldAllBe(flag => page.Contains(flag.Name));
             command.Options.ShouldAllBe(flag => (page + backends).Contains($"\n  {flag.Name} "));
         }
     }
