@@ -39,12 +39,12 @@ groups:
           summary: No replica of {{ or $labels.job "any service" }} reports Tenure's metrics.
           description: All replicas are down or wait for a startup step, or Prometheus does not scrape them.
 
-      # A later success ends the problem job_failing, but the failed tick's work is still not done.
+      # A later success can end the problem job_failing, but the failed tick's work is still not done.
       - alert: TenureTickIsUndone
         expr: max by (namespace, job, tenure_election) (tenure_job_failed_ticks) > 0
         labels: { severity: warning }
         annotations:
-          summary: "All attempts at a tick of {{ $labels.tenure_election }} in {{ $labels.job }} have failed."
+          summary: "A tick of {{ $labels.tenure_election }} in {{ $labels.job }} is undone."
           description: Run the tick again on the dashboard, or dismiss it.
 
       # A pause is no problem, but is easy to forget. A job that never had a next tick runs only by hand, and one that has

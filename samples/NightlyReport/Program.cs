@@ -5,6 +5,7 @@
 //     dotnet run -- --urls http://localhost:5081    a second one
 
 using Microsoft.EntityFrameworkCore;
+using Tenure;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning).AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
@@ -14,7 +15,8 @@ builder.Services.AddTenure<Shop>("shop")
     .MigrateAtStartup()
     .SeedAtStartup<Shop>("tenants", version: "1", (shop, token) => shop.AddRangeAsync([new Tenant("acme"), new Tenant("globex")], token))
     .UseTenants<Shop>((shop, token) => shop.Tenants.Select(tenant => tenant.Id).ToListAsync(token))
-    .AddAtomicTenantJob<ReportWriter>("report", "@every 5s", (job, tenant, tick, token) => job.WriteAsync(tenant, tick.Time, token));
+    .AddAtomicTenantJob<ReportWriter>("report", "@every 5s", (job, tenant, tick, token) => job.WriteAsync(tenant, tick.Time, token),
+        options => options.Missed = MissedTicks.Latest);   // remove this for real nights, so that the job catches up after an outage
 
 WebApplication app = builder.Build();
 // To have the page in other environments too, give it your operators' policy with RequireAuthorization.

@@ -7,6 +7,7 @@ internal sealed class ReportWriter(Shop shop, ILogger<ReportWriter> logger)
     {
         int number = await shop.Reports.CountAsync(report => report.Tenant == tenant, cancellationToken) + 1;
         shop.Reports.Add(new Report(0, tenant, number, night));
+        await shop.SaveChangesAsync(cancellationToken);
         logger.LogInformation("Report {Number} of {Tenant}", number, tenant);
     }
 }

@@ -40,7 +40,7 @@ public sealed class AddTenurePageTests : IDisposable
             .MigrateAtStartup()
             .RunWhileLeader<OutboxRelay>("outbox")
             .AddJob<Reminders>("reminders", "0 9 * * mon-fri", (job, token) => job.SendAsync(token))
-            .AddAtomicJob<Invoices>("invoices", "30 2 1 * *", (job, token) => job.CreateAsync(token));
+            .AddAtomicJob<Invoices>("invoices", "30 2 1 * *", (job, tick, token) => job.CreateAsync(tick.Time, token));
         await using WebApplication app = builder.Build();
 
         await StartAsync(app, "reminders", "invoices");
@@ -195,9 +195,7 @@ public sealed class AddTenurePageTests : IDisposable
 
     private sealed class Invoices(ShopContext db)
     {
-        public Task CreateAsync(CancellationToken token) => db.WriteAsync("invoice", token);
-
-        public Task CreateAsync(DateTimeOffset _, CancellationToken token) => CreateAsync(token);
+        public Task CreateAsync(DateTimeOffset _, CancellationToken token) => db.WriteAsync("invoice", token);
     }
 
     private sealed class Initializer(ShopContext db)

@@ -212,6 +212,7 @@ public sealed class JobTasksPageTests : IDisposable
         {
             foreach (Customer customer in await db.Customers.ToListAsync(token))
                 db.Invoices.Add(new Invoice { CustomerId = customer.Id, Time = time });
+            await db.SaveChangesAsync(token);
         }
     }
 

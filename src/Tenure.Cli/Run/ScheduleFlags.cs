@@ -151,8 +151,8 @@ internal static class ScheduleFlags
     {
         if (TimeZones.Find(zoneId is { Tokens: [var id, ..] } ? id.Value : Defaults.TimeZone, out string problem) is not { } zone)
             return $"{Zone.Name} {problem}";
-        return Timetable.Parse(expression, zone, out problem) is null
-            ? $"{Expression.Name} {problem}".Replace(
+        return Timetable.ProblemOf(expression, zone) is { } refusal
+            ? $"{Expression.Name} {refusal}".Replace(
                 $"use {nameof(LeaderElectionBuilder.RunWhileLeader)}", $"omit {Expression.Name}", StringComparison.Ordinal)
             : null;
     }

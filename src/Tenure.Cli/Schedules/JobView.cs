@@ -160,7 +160,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         if (Status.State.DroppedTick is { } dropped)
             states.Add($"the schedule has changed, and left a period without a tick; --run-again {RunText.Instant(dropped)} runs it");
         if (Status.State.RepeatedTick is { } earlier)
-            states.Add($"the schedule has changed, and its next tick repeats the period of {RunText.Instant(earlier)}");
+            states.Add($"the new schedule's next tick repeats the period of {RunText.Instant(earlier)}; an atomic job skips it");
         if (Verdict.HasRival && Status.State.Rival is { } rival)
         {
             string set = rival.Set is null ? "" : $" of the set '{rival.Set}'";

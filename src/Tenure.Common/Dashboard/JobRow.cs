@@ -77,7 +77,7 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
         (null or JobProblem.Conflict, { HasRival: true }) when state.Rival is { } rival =>
             $"'{rival.Runner}' has the schedule '{rival.Expression}' ({rival.TimeZone})",
         (null, _) when state.DroppedTick is not null => "the new schedule has left a period without a tick; run the skipped one to make up",
-        (null, _) when state.RepeatedTick is not null => "the new schedule's next tick is in a period that has had one",
+        (null, _) when state.RepeatedTick is not null => "the new schedule's next tick repeats a period; an atomic job skips it",
         _ => null,
     };
 }

@@ -19,7 +19,10 @@ internal static class FailedTicks
         return With(state, hasSucceeded ? others : others.Append(ended.Tick));
     }
 
-    public static ScheduleState Add(ScheduleState state, long tick) => With(state, (state.FailedTicks ?? []).Union([tick]));
+    public static ScheduleState Add(ScheduleState state, params IEnumerable<long> ticks) =>
+        With(state, (state.FailedTicks ?? []).Union(ticks));
+
+    public static ScheduleState Remove(ScheduleState state, long tick) => With(state, (state.FailedTicks ?? []).Except([tick]));
 
     /// <summary>A tick that was running or waiting when the store lost the record gets no further attempt, and no result.</summary>
     public static ScheduleState AfterLoss(ScheduleState created, ScheduleState remembered) => With(created, FailedOrOpen(remembered));

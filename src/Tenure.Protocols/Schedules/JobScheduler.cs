@@ -52,6 +52,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
 
         // Another replica may have started the remembered ticks, retries and requests, so none of them starts here.
         SkipReason reason = remembered.IsPaused ? SkipReason.Paused : SkipReason.RecordLost;
+        state = FailedTicks.Add(state, OwedTicks.ListUpTo(plan, remembered, now).FailedTicks ?? []);
         return Skips.RangeOf(plan, remembered, now, reason) is { } range ? Skips.Add(state, range) : state;
     }
 
@@ -122,7 +123,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// <summary>When the tick of a run that has ended starts again; null if it does not.</summary>
     public long? RetryAt(ScheduleState state, RunState ended)
     {
-        bool isRepeated = ended.Status != RunStatus.Succeeded && ended.UsedAttempts < plan.Attempts;
+        bool isRepeated = ended.Status != RunStatus.Succeeded && (ended.UsedAttempts < plan.Attempts || IsExtended(state, ended));
         bool wasReset = ended.Tick > state.Cursor;
         if (!isRepeated || wasReset || ended.IsCancelled) return null;
         if (ended.Status != RunStatus.Failed) return ended.Started;
@@ -187,11 +188,26 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         return state with { Reruns = [retry, .. (state.Reruns ?? []).Take(RunRequests.MaxReruns)] };
     }
 
+    /// <summary>
+    /// Whether a tick that has used its attempts gets another. A crash may recur and harm other jobs, so it ends the series. So does an
+    /// operator's rerun, which would have to wait.
+    /// </summary>
+    private bool IsExtended(ScheduleState state, RunState ended)
+    {
+        if (!plan.ExtendsRetries || ended.IsManual) return false;
+        if (ended.Status != RunStatus.Failed) return ended.IsStopped;
+        long began = state.Runs.Where(run => run.Tick == ended.Tick).Append(ended).Min(run => run.Started);
+        bool isInTime = ended.Ended + plan.DelayAfter(ended.UsedAttempts) - began <= SchedulePlan.MaxExtendedTime;
+        return isInTime && ended.UsedAttempts < SchedulePlan.MaxExtendedAttempts && state.Reruns is null;
+    }
+
+    private bool IsBeyondAttempts(RunState ended) => plan.ExtendsRetries && ended.UsedAttempts >= plan.Attempts;
+
     /// <summary>Whether a later tick is due at this instant, and replaces the retry of a failed run.</summary>
     private bool IsSuperseded(ScheduleState state, RunState ended, long instant)
     {
-        if (!plan.RetryUntilNextTick || state.IsPaused || ended is not { Status: RunStatus.Failed, IsRerun: false })
-            return false;
+        bool yields = plan.RetryUntilNextTick || IsBeyondAttempts(ended);
+        if (!yields || state.IsPaused || ended is not { Status: RunStatus.Failed, IsRerun: false }) return false;
 
         // A tick that will be skipped replaces nothing.
         long after = plan.SkipWhileRunning ? Math.Max(state.Cursor, (ended.Ended ?? 0) - 1) : state.Cursor;
@@ -231,7 +247,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
 
         // A clock that is behind the one of the last attempt must not lengthen the delay.
         bool isClockBehind = now < (last.Ended ?? last.Started);
-        bool isDue = state.IsRequested || now >= retryAt || isClockBehind || last.Status != RunStatus.Failed;
+        bool isAwaited = state.IsRequested || (IsBeyondAttempts(last) && state.Reruns is not null);
+        bool isDue = isAwaited || now >= retryAt || isClockBehind || last.Status != RunStatus.Failed;
         if (!isDue) return Idle(state, now);
         RunState run = NewRun(last.Tick, now);
         return Start(state, run with { Attempt = last.Attempt + 1, IsManual = last.IsManual, Stops = last.StopsAfter });
@@ -255,11 +272,12 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep.Write StartOrSkip(ScheduleState state, long due, long now)
     {
         long missedUpTo = DueUpTo(state, now - plan.Grace);
+        if (OwedTicks.TryLimitCatchUp(plan, state, due, missedUpTo) is { } limited) return Write(limited, now);
         if (due > missedUpTo || plan.Missed == MissedPolicy.All) return Start(state, NewRun(due, now));
 
         long? chosen = TickAfterMissed(state, missedUpTo, now);
         long skippedUpTo = chosen is null ? missedUpTo : chosen.Value - 1;
-        state = Skips.UpTo(plan, state, skippedUpTo, SkipReason.Missed);
+        state = Skips.UpTo(plan, OwedTicks.ListUpTo(plan, state, skippedUpTo), skippedUpTo, SkipReason.Missed);
         return chosen is { } tick ? Start(state, NewRun(tick, now)) : Write(state, now);
     }
 
@@ -308,7 +326,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep.Write Start(ScheduleState state, RunState run)
     {
         Invariant.Holds(run.Attempt > 1 || run.Tick > state.Cursor);
-        if (EarlyTicks.TrySkip(state, run) is { } skipped) return Write(skipped, run.Started);
+        ScheduleState? skipped = EarlyTicks.TrySkip(state, run) ?? OwedTicks.TrySkipRepetition(plan, state, run);
+        if (skipped is not null) return Write(skipped, run.Started);
         state = EarlyTicks.Prune(state, run.Started);
         state = state with { Cursor = Math.Max(state.Cursor, run.Tick), RetryAt = null, IsRequested = false };
         if (!run.IsManual && state.Change is { } change) state = state with { Change = change with { Expected = null } };

@@ -192,8 +192,8 @@ internal readonly record struct JobVerdict
         if (failures is not [var failed, ..]) return false;
 
         // For a frequent job, the next tick is as good as another attempt.
-        bool isRepeated = state.RetryAt is not null || running?.Attempt > 1
-            || (running?.Tick ?? state.Next) - (failed.Ended ?? failed.Started) <= grace;
+        long? repetition = state.RetryAt ?? running?.Tick ?? state.Next;
+        bool isRepeated = running?.Attempt > 1 || repetition - (failed.Ended ?? failed.Started) <= grace;
         return failures.Length >= MaxFailures || !isRepeated;
 
         // A planned stop is no failure, as long as its tick starts again.

@@ -161,7 +161,8 @@ internal sealed class PeriodShift
         bool HasTwoTicks(PeriodUnit unit)
         {
             long period = NumberOf(unit, _plan.TimeZone, next);
-            return period == NumberOf(unit, expected.TimeZone, earlier)
+            bool isOnlyTick = _plan.NextAfter(next) is not { } following || period < NumberOf(unit, _plan.TimeZone, following);
+            return isOnlyTick && period == NumberOf(unit, expected.TimeZone, earlier)
                 && NumberOf(unit, _plan.TimeZone, before) < period && period < NumberOf(unit, expected.TimeZone, expected.Next);
         }
     }

@@ -27,7 +27,7 @@ internal static class ScheduleChange
         long[] shared = [.. former.SharedWith(own, state.Cursor, since).Take(Backlog.MaxTicks + 1)];
         PeriodShift shift = new(plan, state, since, now, lastKept: shared.Length > 0 ? shared[^1] : null, skipped);
 
-        if (shift.Withdrawn is { } withdrawn) state = Skips.Withdraw(state, withdrawn);
+        if (shift.Withdrawn is { } withdrawn) state = FailedTicks.Remove(Skips.Withdraw(state, withdrawn), withdrawn);
         state = new[] { waited, displaced, ofRival }.Aggregate(state, Skip);
         if (shift.Dropped is { } dropped) state = Skip(state, [dropped]);
 
@@ -35,7 +35,7 @@ internal static class ScheduleChange
         long until = skipped.Append(since).Append(Math.Min(state.Backlog?.Until ?? 0, now)).Max();
         long[] kept = [.. shared, .. own.Between(since, until).Take(Backlog.MaxTicks + 1)];
         long from = kept.Length > 0 ? kept[0] - 1 : until;
-        return state with
+        state = state with
         {
             Expression = plan.Expression,
             TimeZone = plan.TimeZone,
@@ -46,6 +46,7 @@ internal static class ScheduleChange
             Uncounted = wantedSince > state.Cursor ? new UncountedSpan(state.Cursor, wantedSince) : null,
             Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition, shift.Expected),
         };
+        return OwedTicks.AfterChange(plan, state, waited.Where(tick => tick <= since));
     }
 
     /// <summary>

@@ -18,6 +18,12 @@ internal sealed record SchedulePlan(
     /// <summary>More missed ticks in a row count as this many, because a clock can jump ahead by years.</summary>
     public const int MaxCounted = 100_000;
 
+    /// <summary>With <see cref="ExtendsRetries"/> and the default delay, they span about three and a half hours.</summary>
+    public const int MaxExtendedAttempts = 12;
+
+    /// <summary>With <see cref="ExtendsRetries"/>, how long after a tick's first attempt a further one may be due.</summary>
+    public const long MaxExtendedTime = 4 * TimeSpan.MillisecondsPerHour;
+
     private const long MaxRetryDelay = TimeSpan.MillisecondsPerHour;
 
     /// <summary>The name of the job's election.</summary>
@@ -37,6 +43,18 @@ internal sealed record SchedulePlan(
 
     /// <summary>Whether a failed tick gets no further attempt once the next one is due.</summary>
     public bool RetryUntilNextTick { get; init; }
+
+    /// <summary>Whether a planned tick that keeps failing gets more than <see cref="Attempts"/>, until the next one is due.</summary>
+    public bool ExtendsRetries { get; init; }
+
+    /// <summary>Whether a second tick in one period would do damage: see <see cref="OwedTicks"/>.</summary>
+    public bool IsAtomic { get; init; }
+
+    /// <summary>Whether a tick that is skipped by accident is also listed as failed.</summary>
+    public bool OwesTicks { get; init; }
+
+    /// <summary>Whether only the newest <see cref="OwedTicks.MaxCatchUp"/> of the missed ticks run.</summary>
+    public bool LimitsCatchUp { get; init; }
 
     /// <summary>Whether ticks that come during a run are skipped.</summary>
     public bool SkipWhileRunning { get; init; }

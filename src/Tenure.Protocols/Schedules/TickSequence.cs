@@ -52,6 +52,15 @@ internal sealed record TickSequence(Func<long, long?> NextAfter)
         }
     }
 
+    public IEnumerable<long> NewestFirst(long after, long upTo)
+    {
+        while (upTo > after && Previous(upTo) is { } tick && tick > after)
+        {
+            yield return tick;
+            upTo = tick - 1;
+        }
+    }
+
     /// <summary>Leaves out the ticks of these pauses.</summary>
     public TickSequence Without(IReadOnlyList<PauseSpan> pauses) => pauses.Count == 0 ? this : new(after =>
     {

@@ -15,7 +15,7 @@ public sealed partial class TenureBuilder
     /// <param name="name">Identifies the job in the database.</param>
     /// <param name="schedule">A cron expression such as <c>30 2 * * *</c>, in UTC by default, or an interval: <c>@every 10s</c>.</param>
     /// <param name="run">Calls the job.</param>
-    /// <param name="configure">Sets the time zone, the timeout and other options. A tick has three attempts by default.</param>
+    /// <param name="configure">Sets the time zone, the timeout and other options. A tick that fails is retried by default.</param>
     public TenureBuilder AddJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
         string name, string schedule, Func<T, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
         where T : class => AddJob(name, schedule, IgnoringTick(run), configure);
@@ -28,16 +28,17 @@ public sealed partial class TenureBuilder
     /// <summary>
     /// Adds a job with exactly one whole effect for each tick, such as billing. It runs in one transaction, which all of its scopes
     /// join. Tenure saves its contexts and commits when it returns. Mail and other effects outside the database can still repeat.
+    /// After an outage, a job that takes its tick runs the missed ticks, and one that does not lists them as failed.
     /// </summary>
     /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})"/>
     public TenureBuilder AddAtomicJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
         string name, string schedule, Func<T, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
-        where T : class => AddAtomicJob(name, schedule, IgnoringTick(run), configure);
+        where T : class => Add(CreateJob(name, schedule, IgnoringTick(run), configure, isAtomic: true), perTenant: false);
 
     /// <inheritdoc cref="AddAtomicJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})"/>
     public TenureBuilder AddAtomicJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
         string name, string schedule, Func<T, Tick, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
-        where T : class => Add(CreateJob(name, schedule, run, configure, isAtomic: true), perTenant: false);
+        where T : class => Add(CreateJob(name, schedule, run, configure, isAtomic: true) with { TakesTick = true }, perTenant: false);
 
     private static Func<T, Tick, CancellationToken, Task> IgnoringTick<T>(Func<T, CancellationToken, Task> run)
     {
@@ -50,7 +51,7 @@ public sealed partial class TenureBuilder
         where T : class
     {
         ArgumentNullException.ThrowIfNull(run);
-        return new(name, schedule, configure, RunAsync) { Problem = WorkActivator.Check<T> };
+        return new(name, schedule, configure, RunAsync) { Problem = WorkActivator.Check<T>, IsAtomic = isAtomic };
 
         Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
         {

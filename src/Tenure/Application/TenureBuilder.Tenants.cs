@@ -50,12 +50,13 @@ public sealed partial class TenureBuilder
     /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})"/>
     public TenureBuilder AddAtomicTenantJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
         string name, string schedule, Func<T, string, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
-        where T : class => AddAtomicTenantJob(name, schedule, IgnoringTick(run), configure);
+        where T : class => Add(CreateJob(name, schedule, ForTenant(IgnoringTick(run)), configure, isAtomic: true), perTenant: true);
 
     /// <inheritdoc cref="AddAtomicTenantJob{T}(string, string, Func{T, string, CancellationToken, Task}, Action{ScheduleOptions})"/>
     public TenureBuilder AddAtomicTenantJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
         string name, string schedule, Func<T, string, Tick, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
-        where T : class => Add(CreateJob(name, schedule, ForTenant(run), configure, isAtomic: true), perTenant: true);
+        where T : class =>
+        Add(CreateJob(name, schedule, ForTenant(run), configure, isAtomic: true) with { TakesTick = true }, perTenant: true);
 
     /// <summary>Runs work for each tenant of <c>UseTenants</c>, on one replica at a time. The tenants spread over the replicas.</summary>
     /// <typeparam name="T">The class of the work. Each tenant gets a new object, in its own scope.</typeparam>

@@ -26,10 +26,10 @@ public sealed class TenureOptions
     }
 
     /// <summary>
-    /// Whether a failing or overdue job makes the health check degraded, on all replicas; by default false. The check's
-    /// description, the dashboard and the metrics show such a job in either case.
+    /// Whether a failing or overdue job makes the health check degraded, on all replicas; by default true. The check's
+    /// description, the log, the dashboard and the metrics show such a job in either case.
     /// </summary>
-    public bool FailedJobsDegradeHealth { get; set; }
+    public bool FailedJobsDegradeHealth { get; set; } = true;
 
     /// <summary>The table of the fences, and whether only tenants have databases.</summary>
     public SqlFenceOptions Fence { get; } = new() { AddsRows = true, CreatesTables = true };
@@ -40,7 +40,12 @@ public sealed class TenureOptions
     /// <summary>The host runs them as a set only if the application has a job.</summary>
     internal JobSetWorkload Jobs { get; } = new()
     {
-        Defaults = job => (job.Attempts, job.KeepErrorMessages, job.MessagesHaveStackTraces) = (DefaultAttempts, true, true),
+        Defaults = job =>
+        {
+            job.Attempts = DefaultAttempts;
+            job.ExtendsRetries = true;
+            job.KeepErrorMessages = job.MessagesHaveStackTraces = true;
+        },
     };
 
     internal Action<JobSetOptions>? JobSet { get; private set; }

@@ -10,6 +10,8 @@ public sealed class ScheduleOptions : IOptionTable
     internal const int MaxAttempts = 1000;
     internal const int MaxHistory = HistoryPage.MaxLength;
 
+    private MissedTicks? _missed;
+
     /// <summary>
     /// The schedule: a cron expression with five fields, or six if seconds come first; a name such as <c>@daily</c>; an
     /// interval such as <c>@every 90s</c> or <c>@every 14d from 2027-01-08T09:00</c>; or <c>@never</c>. Semicolons
@@ -22,16 +24,26 @@ public sealed class ScheduleOptions : IOptionTable
 
     /// <summary>
     /// What happens to ticks that could not start within a minute, or within two lease durations if that is longer; by
-    /// default <see cref="MissedTicks.Latest"/>.
+    /// default <see cref="MissedTicks.Latest"/>. An atomic job that takes its tick runs the newest 500 by default. Unless you set
+    /// this, an atomic job lists the missed ticks that do not run as failed.
     /// </summary>
-    public MissedTicks Missed { get; set; }
+    public MissedTicks Missed
+    {
+        get => _missed ?? (IsAtomic && TakesTick ? MissedTicks.All : MissedTicks.Latest);
+        set => _missed = value;
+    }
 
     /// <summary>
-    /// How often a tick may start; by default 3 with <c>AddTenure</c>, and otherwise 1. With more than 1, a tick that has failed or was
+    /// How often a tick may start. With <c>AddTenure</c>, the default is 3, and for a planned tick that keeps failing up to 12, within
+    /// four hours and before the next tick. Otherwise it is 1. With more than 1, a tick that has failed or was
     /// interrupted starts again, on whichever replica leads, before any later tick. Make the job idempotent then.
     /// Up to ten interruptions by a planned stop then use no attempt.
     /// </summary>
-    public int Attempts { get; set; } = 1;
+    public int Attempts
+    {
+        get;
+        set => (field, ExtendsRetries) = (value, false);
+    } = 1;
 
     /// <summary>
     /// The delay after a tick's first failed attempt; by default ten seconds. It doubles with each further attempt, up to
@@ -74,6 +86,14 @@ public sealed class ScheduleOptions : IOptionTable
 
     /// <summary>Whether a failed run that keeps its message also stores an output, without log lines.</summary>
     internal bool MessagesHaveStackTraces { get; set; }
+
+    /// <inheritdoc cref="SchedulePlan.ExtendsRetries"/>
+    internal bool ExtendsRetries { get; set; }
+
+    internal bool IsAtomic { get; init; }
+
+    /// <summary>Whether the job's code gets its tick. Only then can a late run cover a past period.</summary>
+    internal bool TakesTick { get; init; }
 
     string IOptionTable.Title => "a schedule";
 
@@ -125,6 +145,10 @@ public sealed class ScheduleOptions : IOptionTable
             (long)RetryDelay.TotalMilliseconds)
         {
             RetryUntilNextTick = RetryUntilNextTick,
+            ExtendsRetries = ExtendsRetries && Missed != MissedTicks.None,
+            IsAtomic = IsAtomic,
+            OwesTicks = IsAtomic && _missed is null or MissedTicks.All,
+            LimitsCatchUp = _missed is null,
             SkipWhileRunning = SkipWhileRunning,
             IsCrashPlanned = candidate.IsInDevelopment,
             Timeout = (long?)Timeout?.TotalMilliseconds,
@@ -134,11 +158,7 @@ public sealed class ScheduleOptions : IOptionTable
         };
     }
 
-    private string? ExpressionProblem()
-    {
-        TimeZoneInfo zone = TimeZones.Find(TimeZone, out _) ?? TimeZoneInfo.Utc;
-        return Timetable.Parse(Expression, zone, out string problem) is null ? problem : null;
-    }
+    private string? ExpressionProblem() => Timetable.ProblemOf(Expression, TimeZones.Find(TimeZone, out _) ?? TimeZoneInfo.Utc);
 }
 
 /// <summary>What happens to ticks that were missed, because no replica ran or an earlier run took too long.</summary>

@@ -111,12 +111,12 @@ public sealed class BuilderTests(OnSqlite server) : IClassFixture<OnSqlite>
 
     [Theory]
     [InlineData(false, HealthStatus.Healthy)]
-    [InlineData(true, HealthStatus.Degraded)]
-    public async Task A_failed_job_keeps_its_stack_trace_and_degrades_the_health_only_on_request(bool degrades, HealthStatus status)
+    [InlineData(null, HealthStatus.Degraded)]
+    public async Task A_failed_job_keeps_its_stack_trace_and_degrades_the_health_by_default(bool? degrades, HealthStatus status)
     {
         await using Replica replica = await StartAsync(shop => shop
             .AddJob<Idle>("report", "@every 1s", (_, _) => throw new FormatException("no paper"))
-            .Configure(options => options.FailedJobsDegradeHealth = degrades)
+            .Configure(options => options.FailedJobsDegradeHealth = degrades ?? options.FailedJobsDegradeHealth)
             .Configure(options => options.ConfigureJobDefaults(job => job.Attempts = 1)));
 
         await Eventually.IsTrueAsync("the check names the job", async _ =>

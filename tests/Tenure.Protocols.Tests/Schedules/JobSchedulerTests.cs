@@ -243,7 +243,7 @@ public sealed partial class JobSchedulerTests
                     break;
                 case ScheduleStep.Run(RunState run):
                     _started.Add((run.Tick, run.Attempt));
-                    _started.Count.ShouldBeLessThan(100);
+                    _started.Count.ShouldBeLessThan(1000);
                     scheduler.Ended(run, result, error: null, now);
                     break;
                 case var other:

@@ -62,14 +62,16 @@ public sealed class JobHealthTests : IAsyncLifetime
         }
     }
 
-    [Fact]
-    public async Task A_failure_before_a_retry_is_healthy()
+    [Theory]
+    [InlineData(1, "02:31", HealthStatus.Healthy)]
+    [InlineData(60, "03:30", HealthStatus.Degraded)]
+    public async Task A_failure_is_healthy_only_before_a_quick_retry(int minutes, string retry, HealthStatus status)
     {
         _job.Work = (_, _, _) => throw new FormatException();
-        IHost host = await _job.StartAsync(options => (options.Attempts, options.RetryDelay) = (3, TimeSpan.FromHours(1)));
+        IHost host = await _job.StartAsync(options => (options.Attempts, options.RetryDelay) = (3, TimeSpan.FromMinutes(minutes)));
         await _job.RunAsync(FirstTick, RunResult.Failed);
 
-        (await _job.ReportsAsync(host, "next attempt: 2026-01-01T03:30", TimeSpan.Zero)).Status.ShouldBe(HealthStatus.Healthy);
+        (await _job.ReportsAsync(host, $"next attempt: 2026-01-01T{retry}", TimeSpan.Zero)).Status.ShouldBe(status);
     }
 
     [Fact]

@@ -12,8 +12,9 @@ public sealed class PeriodShiftTests
     [InlineData("0 0 15 * *", "0 0 5 * *", "03-10T12:00", "dropped 03-05T00:00")]
     [InlineData("0 0 28 * *", "0 0 1 * *", "03-10T12:00", "dropped 03-01T00:00")]
     [InlineData("0 0 15 * *", "0 0 20 * *", "03-10T12:00", "")]
+    [InlineData("0 2 * * *", "0 5,17 * * *", "03-10T03:00", "")]
     [InlineData("0 0 15 * *", "0 0 5 * *", "03-20T12:00", "")]
-    [InlineData("0 0 1 * *", "0 0 30 * *", "03-31T12:00", "")]
+    [InlineData("0 0 1 * *", "0 0 30 1-12 *", "03-31T12:00", "")]
     [InlineData("0 0 5 * *", "0 0 15 * *", "03-10T12:00", "repeated 03-15T00:00")]
     [InlineData("0 0 1 * *|Europe/Berlin", "0 0 1 * *|America/New_York", "03-01T02:00", "repeated 03-01T05:00")]
     [InlineData("0 0 1 * *|America/New_York", "0 0 1 * *|Europe/Berlin", "03-01T02:00", "dropped 02-28T23:00")]
@@ -182,6 +183,64 @@ public sealed class PeriodShiftTests
         state.CountSkipped(SkipReason.ScheduleChanged).ShouldBeInRange(2, 4);
 
         SchedulePlan InHalfAnHour() => Plan(Schedule.Every(TimeSpan.FromHours(1), now.AddMinutes(30)));
+    }
+
+    /// <param name="changes">On 10 March: the hour of each deployment, and the hour to which it moves the daily tick from 02:00.</param>
+    [Theory]
+    [InlineData("3>5")]
+    [InlineData("3>5 4>8")]
+    [InlineData("3>5 6>8")]
+    [InlineData("3>5 6>4")]
+    [InlineData("3>5 4>2")]
+    [InlineData("3>5 6>2 7>9")]
+    public void An_atomic_job_runs_once_on_the_day_that_its_hour_moves(string changes)
+    {
+        (ScheduleState state, List<long> started) = RunAtomic("0 2 * * *", At("03-10T02:30"), changes);
+
+        started.Select(tick => Text(tick)[..5]).ShouldBe(["03-11", "03-12"]);
+        state.FailedTicks.ShouldBeNull();
+    }
+
+    [Theory]
+    [InlineData("3>2", "03-10T02:00")]
+    [InlineData("3>2 4>5", null)]
+    public void An_atomic_job_lists_the_day_that_a_change_leaves_without_a_tick(string changes, string? failed)
+    {
+        (ScheduleState state, List<long> started) = RunAtomic("0 5 * * *", At("03-10T00:00"), changes);
+
+        (state.FailedTicks ?? []).Select(Text).ShouldBe(failed is null ? [] : [failed]);
+        started.Count.ShouldBe(failed is null ? 3 : 2);
+    }
+
+    [Theory]
+    [InlineData("0 5 * * *", "03-09T02:00 03-08T02:00")]
+    [InlineData("0 1 * * *", "03-10T02:00 03-09T02:00 03-08T02:00")]
+    public void An_atomic_job_lists_the_days_of_an_outage_that_ends_with_a_new_schedule(string schedule, string failed)
+    {
+        SchedulePlan plan = Plan(schedule) with { IsAtomic = true, OwesTicks = true };
+
+        ScheduleState state = JobScheduler.Adopt(plan, AfterLastTick("0 2 * * *", At("03-07T12:00")), At("03-10T03:00"));
+
+        state.FailedTicks!.Select(Text).ShouldBe(failed.Split(' '));
+    }
+
+    private static (ScheduleState State, List<long> Started) RunAtomic(string schedule, long from, string changes)
+    {
+        ScheduleState state = AfterLastTick(schedule, from);
+        Dictionary<long, string> deployments = changes.Split(' ').ToDictionary(each => At($"03-10T0{each[0]}:30"), each => each[2..]);
+        List<long> started = [];
+        for (long now = from; now < At("03-13T00:00"); now += 30 * TimeSpan.MillisecondsPerMinute)
+        {
+            if (deployments.TryGetValue(now, out string? hour)) schedule = $"0 {hour} * * *";
+            JobScheduler leader = new(Plan(schedule) with { IsAtomic = true, OwesTicks = true, Missed = MissedPolicy.All }, now, "a");
+            while (leader.Decide(state, now, LeadershipPhase.Leading) is var step and not ScheduleStep.Wait)
+            {
+                if (step is ScheduleStep.Write write) state = write.State;
+                else started.Add(leader.Ended(((ScheduleStep.Run)step).Started, RunStatus.Succeeded, error: null, now).Tick);
+            }
+        }
+
+        return (state, started);
     }
 
     private static long At(string time) => DateTimeOffset.Parse($"2026-{time}Z").ToUnixTimeMilliseconds();

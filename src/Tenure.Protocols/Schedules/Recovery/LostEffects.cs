@@ -113,14 +113,7 @@ internal static class LostEffects
         state.FailedTicks?.Contains(tick) != true && state.SkippedRanges?.Any(range => range.First <= tick && tick <= range.Last) != true;
 
     /// <summary>One more than the record keeps shows that the list is incomplete.</summary>
-    private static IEnumerable<long> Newest(TickSequence ticks, long after, long upTo)
-    {
-        for (int count = 0; count <= MaxTicks && upTo > after && ticks.Previous(upTo) is { } tick && tick > after; count++)
-        {
-            yield return tick;
-            upTo = tick - 1;
-        }
-    }
+    private static IEnumerable<long> Newest(TickSequence ticks, long after, long upTo) => ticks.NewestFirst(after, upTo).Take(MaxTicks + 1);
 }
 
 /// <summary>A job's position in one database.</summary>

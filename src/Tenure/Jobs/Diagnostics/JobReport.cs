@@ -59,6 +59,13 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
             yield return new(JobProblem.Failing, $"the job is failing, and {success}");
         }
 
+        // No later tick makes up for these.
+        if (!verdict.IsFailing && Plan is { OwesTicks: true, Missed: MissedPolicy.All } && State.FailedTicks is [.., var oldest] undone)
+        {
+            string since = RunText.Instant(oldest);
+            yield return new(JobProblem.Failing, $"{undone.Count} ticks since {since} are undone, so run them again or dismiss them");
+        }
+
         if (State.Lost is { } lost)
         {
             string outlook = lost.IsRequested ? "They wait to run again" : AdviceForLostTicks;

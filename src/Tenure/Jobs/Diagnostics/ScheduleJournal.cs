@@ -26,6 +26,9 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
 
     private string Series => JobInstruments.SeriesOf(_job, ScheduleName);
 
+    private string OutlookOfRepetition =>
+        plan.IsAtomic ? "It will be skipped, and you can then run it by hand" : "To leave it out, pause the job over that instant";
+
     private string Next => _last switch
     {
         { IsPaused: true } => "none (paused)",
@@ -55,7 +58,7 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
         if (before is null) return;
         if (state.DroppedTick is { } dropped && dropped != before.DroppedTick) _log.PeriodDropped(_job, RunText.Instant(dropped));
         if (ScheduleChange.IsNeeded(plan, before) && state.Change?.Repeats is var (earlier, later))
-            _log.PeriodRepeated(_job, RunText.Instant(later), RunText.Instant(earlier));
+            _log.PeriodRepeated(_job, RunText.Instant(later), RunText.Instant(earlier), OutlookOfRepetition);
         if (state.Last is not { } last || before.Last?.IsSameRun(last) != true) return;
 
         if (before.RetryAt is not null && state.RetryAt is null) RetryDropped(last);
@@ -67,7 +70,7 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
     public void RetryDropped(RunState last)
     {
         string reason = last.IsCancelled ? "an operator has cancelled it"
-            : plan.RetryUntilNextTick && last.Status == RunStatus.Failed ? "the job goes on with its next tick"
+            : (plan.RetryUntilNextTick || plan.ExtendsRetries) && last.Status == RunStatus.Failed ? "the job goes on with its next tick"
             : $"its retry was missed, and {nameof(ScheduleOptions.Missed)} is {nameof(MissedTicks.None)}";
         _log.RetryDropped(_job, RunText.Instant(last.Tick), reason);
     }

@@ -79,10 +79,6 @@ internal static partial class ScheduleLogMessages
     public static partial void PeriodDropped(this ILogger logger, string election, string tick);
 
     [LoggerMessage(326, LogLevel.Warning,
-        "Job '{Election}': the new schedule repeats a period: its tick {Tick} is in the same one as the tick {LastTick}. "
-        + "To leave it out, pause the job over that instant")]
-    public static partial void PeriodRepeated(this ILogger logger, string election, string tick, string lastTick);
-
-    [LoggerMessage(328, LogLevel.Warning, "Job '{Election}': the time zone {TimeZone} has no daylight saving time. {Advice}")]
-    public static partial void TimeZoneHasFixedOffset(this ILogger logger, string election, string timeZone, string advice);
+        "Job '{Election}': the new schedule repeats a period: its tick {Tick} is in the same one as the tick {LastTick}. {Outlook}")]
+    public static partial void PeriodRepeated(this ILogger logger, string election, string tick, string lastTick, string outlook);
 }

@@ -9,9 +9,15 @@ namespace Tenure.Jobs;
 /// </summary>
 internal static partial class TimeZones
 {
-    /// <summary>Returns null if the zone is unknown. The problem is then a sentence without its full stop.</summary>
+    /// <summary>Returns null if the zone is unknown or ambiguous. The problem is then a sentence without its full stop.</summary>
     public static TimeZoneInfo? Find(string? id, out string problem)
     {
+        if (AlternativesTo(id) is var (region, offset))
+        {
+            problem = $"'{id}' has no daylight saving time, so write {region} or another city for local time, or {offset} for its offset";
+            return null;
+        }
+
         // Unix finds the file of Europe//Berlin, but a replica on Windows could not evaluate the record.
         TimeZoneInfo? zone = id is null || id.Split('/').Any(segment => segment is "" or ".") ? null : Find(id);
         problem = zone is null ? $"{Timetable.Quote(id)} is not a time zone that this machine knows; {Advice(id ?? "")}" : "";
@@ -22,20 +28,16 @@ internal static partial class TimeZones
     public static TimeZoneInfo? OfRecord(string id) => Find(id) ?? (TZConvert.TryWindowsToIana(id, out string? iana) ? Find(iana) : null);
 
     /// <summary>
-    /// Returns what to write instead of an abbreviation that people also use for a region's clock in summer; null for other ids.
-    /// The remaining abbreviations among the IANA ids, such as CET and EST5EDT, have daylight saving time.
+    /// Finds an abbreviation that people also use for a region's clock in summer, when the job would run an hour late. The remaining
+    /// abbreviations among the IANA ids, such as CET and EST5EDT, follow their region's clock.
     /// </summary>
-    public static string? AdviceForAbbreviation(string id) => id switch
+    private static (string Region, string Offset)? AlternativesTo(string? id) => id switch
     {
-        "EST" => Alternatives("America/New_York", "Etc/GMT+5"),
-        "MST" => Alternatives("America/Denver", "Etc/GMT+7"),
-        "HST" => Alternatives("Pacific/Honolulu", "Etc/GMT+10"),
-        "GMT" => Alternatives("Europe/London", Timetable.Utc),
+        "EST" => ("America/New_York", "Etc/GMT+5"),
+        "MST" => ("America/Denver", "Etc/GMT+7"),
+        "GMT" => ("Europe/London", Timetable.Utc),
         _ => null,
     };
-
-    private static string Alternatives(string region, string offset) =>
-        $"For local time, write a name such as {region}. To keep the fixed offset, write {offset}";
 
     private static TimeZoneInfo? Find(string id)
     {

@@ -57,6 +57,15 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
         }
     }
 
+    /// <summary>Returns why a user may not choose this schedule, or null. The parser accepts more, because records may have it.</summary>
+    public static string? ProblemOf(string? expression, TimeZoneInfo zone)
+    {
+        if (Parse(expression, zone, out string problem) is not { Expression: var text }) return problem;
+        return LateDayOfEveryMonth().IsMatch(text)
+            ? $"{Quote(text)} has no tick in short months, so write L for the last day, or 1-12 for the month to leave those out"
+            : null;
+    }
+
     /// <summary>An instant that several expressions have is one tick.</summary>
     private static Timetable Union(Timetable[] parts)
     {
@@ -151,6 +160,9 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
     /// <summary>The 7 of <c>7-3/2</c> in the last field. Cronos leaves out the Sunday, unless it is written as 0.</summary>
     [GeneratedRegex(@"(?<=[ ,])0?7(?=-(?!0?7)[^ ]*\z)")]
     private static partial Regex RangeFromSunday();
+
+    [GeneratedRegex(@" (29|30|31)[Ww]? \* [*?](;|\z)")]
+    private static partial Regex LateDayOfEveryMonth();
 
     /// <summary>A number that is neither a step nor the week of the month.</summary>
     [GeneratedRegex("(^|[,-])[0-9]")]

@@ -93,8 +93,6 @@ internal sealed class SingleJob : IScheduleOwner, IDisposable
             await _election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stopping);
         }
 
-        if (TimeZones.AdviceForAbbreviation(_plan.TimeZone) is { } advice)
-            _backgroundLog.TimeZoneHasFixedOffset(_election.Name, _plan.TimeZone, advice);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         CancellationToken ended = over.Token;
         _ = _election.Runtime.Run(() => _conflicts.RunAsync(ended));

@@ -7,8 +7,6 @@ namespace Tenure.Jobs;
 /// <summary>Reports the start and the failed requests of a job set to the log and the health check.</summary>
 internal sealed class JobSetJournal(LeaderElection set)
 {
-    private readonly HashSet<string> _loggedZones = [];
-
     private FailureLog Failures => set.Context.Failures;
 
     public void Started(IEnumerable<JobDefinition> declared, int sources, IEnumerable<string> disabledSources, int slots)
@@ -17,13 +15,6 @@ internal sealed class JobSetJournal(LeaderElection set)
         set.Context.Log.JobSetStarted(set.Name, set.Options.CandidateId, jobs.Length, sources, slots);
         foreach (string job in jobs.Where(job => !job.Options.Enabled).Select(job => job.Name).Concat(disabledSources))
             set.Context.Log.SetJobDisabled(set.Name, job);
-    }
-
-    /// <summary>Thousands of tenants may have the same time zone, so it is logged for one job. Call it under a lock.</summary>
-    public void Defined(JobDefinition job)
-    {
-        if (job.Plan?.TimeZone is { } zone && TimeZones.AdviceForAbbreviation(zone) is { } advice && _loggedZones.Add(zone))
-            set.Context.Log.TimeZoneHasFixedOffset(job.Name, zone, advice);
     }
 
     public void StoreResponded() => set.Health.PollSucceeded(leader: null);
@@ -97,4 +88,7 @@ internal static partial class JobSetLogMessages
     [LoggerMessage(349, LogLevel.Warning,
         "Job set '{Election}': job '{Job}' has left its source during a run, so its tick {Tick} gets no further attempt")]
     public static partial void LeftDuringRun(this ILogger logger, string election, string job, string tick);
+
+    [LoggerMessage(350, LogLevel.Error, "Job set '{Election}' needs attention: {Details}")]
+    public static partial void JobsNeedAttention(this ILogger logger, string election, string details);
 }

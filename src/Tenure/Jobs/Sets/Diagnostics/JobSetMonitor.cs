@@ -103,7 +103,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         return job.Known.Failure is { Kind: Unreadable } failure ? findings.Prepend(new(JobProblem.Unreadable, failure.Message)) : findings;
     }
 
-    private IEnumerable<ElectionProblem> ProblemsOf(TrackedJob job)
+    public IEnumerable<ElectionProblem> ProblemsOf(TrackedJob job)
     {
         IEnumerable<ElectionProblem> problems = FindingsOf(job).Select(finding => finding.ToProblem());
         if (job.Definition.Plan is null) return problems;

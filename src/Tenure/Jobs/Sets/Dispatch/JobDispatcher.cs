@@ -142,7 +142,6 @@ internal sealed partial class JobDispatcher
                 throw new InvalidOperationException($"The set would have {count} jobs, but may have {JobSetOptions.MaxJobs}.");
             foreach (string name in dropped) Redefine(_jobs[name].Definition with { IsDropped = true, StaysStored = keepsRecords }, given);
             foreach (JobDefinition definition in ordered) Redefine(definition, given);
-            foreach (JobDefinition definition in ordered) Journal.Defined(definition);
         }
     }
 

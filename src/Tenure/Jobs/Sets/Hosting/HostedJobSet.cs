@@ -35,6 +35,13 @@ internal sealed class HostedJobSet
 
     public JobSetMonitor Monitor { get; }
 
+    /// <inheritdoc cref="JobDispatcher.RunAsync"/>
+    public Task RunAsync(CancellationToken stopping)
+    {
+        _ = _hosted.Election.Runtime.Run(() => new JobAlarm(Dispatcher, Monitor).RunAsync(stopping));
+        return Dispatcher.RunAsync(stopping);
+    }
+
     /// <summary>Returns at once if the host has not started or has stopped. It reads its sources when it starts.</summary>
     /// <exception cref="InvalidOperationException">A source has failed.</exception>
     public async Task RefreshAsync(CancellationToken cancellationToken)

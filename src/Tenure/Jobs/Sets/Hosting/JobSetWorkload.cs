@@ -17,6 +17,11 @@ internal sealed record JobRegistration(
     public Func<HostedElection, string?>? Problem { get; init; }
 
     public Func<IServiceProvider, CancellationToken, Task<IEnumerable<NamedSchedule>>>? Source { get; init; }
+
+    public bool IsAtomic { get; init; }
+
+    /// <inheritdoc cref="ScheduleOptions.TakesTick"/>
+    public bool TakesTick { get; init; }
 }
 
 /// <summary>What the application has declared with <c>AddJobs</c>.</summary>
@@ -53,13 +58,13 @@ internal sealed class JobSetWorkload : IWorkload
     public Task RunAsync(HostedElection hosted, CancellationToken stopping) => AccessCheck.RunBesideAsync(
         hosted.Election,
         token => JobSetAccess.RequestAsync(hosted.Election, this, token),
-        hosted.GetService<HostedJobSet>().Dispatcher.RunAsync,
+        hosted.GetService<HostedJobSet>().RunAsync,
         stopping);
 
     /// <exception cref="BrokenOptionsException">An option breaks a rule.</exception>
     public ScheduleOptions OptionsOf(JobRegistration job)
     {
-        ScheduleOptions options = new();
+        ScheduleOptions options = new() { IsAtomic = job.IsAtomic, TakesTick = job.TakesTick };
         Defaults?.Invoke(options);
         options.Expression = job.Expression;
         job.Configure?.Invoke(options);
