@@ -144,16 +144,16 @@ public sealed class JobTasksPageTests : IDisposable
     }
 
     [Fact]
-    public async Task All_three_attempts_pass_the_same_idempotency_key()
+    public async Task All_attempts_pass_the_same_idempotency_key()
     {
         _outside.IsDown = true;
         _builder.Services.AddTenure<ShopContext>("shop")
             .AddAtomicJob<Charges>("charges", "0 1 * * *", (job, tick, token) => job.CollectAsync(tick, token));
         await using WebApplication app = await StartAsync();
 
-        await app.Services.AdvanceJobsAsync(TimeSpan.FromHours(2), _clock.Advance);
+        await app.Services.AdvanceJobsAsync(TimeSpan.FromHours(8), _clock.Advance);
 
-        _outside.Calls.ShouldBe(Enumerable.Repeat("charges/2027-01-29T01:00:00Z/7", 3));
+        _outside.Calls.ShouldBe(Enumerable.Repeat("charges/2027-01-29T01:00:00Z/7", 12));
     }
 
     private static void AddReminders(WebApplicationBuilder builder)

@@ -114,7 +114,7 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
 
         for (int attempt = 1; attempt <= 5; attempt++)
         {
-            await WaitForAsync(replica, "mail", status => status.Runs is [{ Result: RunResult.Failed }, ..] && status.Runs.Count == attempt);
+            await WaitForAsync(replica, "mail", job => job.Runs is [{ Result: RunResult.Failed }, ..] && job.Runs.Count == attempt);
             if (attempt == 3) await WaitForReportAsync(replica, "'mail': the job is failing");
             _clock.Advance(TimeSpan.FromSeconds(5 << attempt));
         }

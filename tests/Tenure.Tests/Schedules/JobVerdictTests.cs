@@ -25,7 +25,8 @@ public sealed class JobVerdictTests
     [InlineData("FFF", 10 * Second, false, true)]
     public void A_failure_is_reported_unless_a_repetition_follows_soon(string runs, long interval, bool isRetried, bool isFailing)
     {
-        ScheduleState state = State(runs, interval) with { RetryAt = isRetried ? State(runs, interval).Last!.Started + (10 * Second) : null };
+        ScheduleState state = State(runs, interval);
+        if (isRetried) state = state with { RetryAt = state.Last!.Started + (10 * Second) };
 
         Verdict(state).IsFailing.ShouldBe(isFailing);
         Verdict(state.Pause(now: 0)).IsFailing.ShouldBeFalse();
