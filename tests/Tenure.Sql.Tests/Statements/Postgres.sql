@@ -668,7 +668,8 @@ FROM json_each_text(CAST(@session AS json));
 INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @next)
 ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @seen
 RETURNING set_config('role', current_setting('tenure.work_role'), true),
-    set_config('search_path', current_setting('tenure.work_search_path'), true)
+    set_config('search_path', current_setting('tenure.work_search_path'), true), set_config('synchronous_commit',
+    CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true)
 
 -- PostgresPositionTables RequireEffect
 MOVE 0 IN tenure_tick

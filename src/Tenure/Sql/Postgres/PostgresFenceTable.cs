@@ -27,14 +27,18 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
     /// <summary>The second key of a session's mark, which has only 32 bits.</summary>
     private const string SessionNumber = "(@number % 2147483647)::integer";
 
+    /// <summary>Makes the transaction's commit durable, also on the standbys that the server waits for.</summary>
+    public const string CommitDurably = """
+        set_config('synchronous_commit',
+            CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true)
+        """;
+
     /// <summary>
     /// The token must be durable before anybody relies on it, even if the session's own commits need not be. A short
     /// statement timeout would end the wait for the row with another error.
     /// </summary>
-    public static readonly string RaiseSettings = $"""
-        set_config('lock_timeout', '{WaitTimeout}', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
-            CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true)
-        """;
+    public static readonly string RaiseSettings =
+        $"set_config('lock_timeout', '{WaitTimeout}', true), set_config('statement_timeout', '0', true), {CommitDurably}";
 
     public override string Create => PostgresSchemaStatements.CreateUnlessFound(
         Name, "scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text");

@@ -57,7 +57,8 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
     /// <remarks>
     /// The settings return for the whole session, so that its next tick finds the same position. Those of the work then
     /// apply again until the commit, which runs its deferred triggers. In a joined transaction, the first settings may
-    /// have been local ones, which must not reach the session.
+    /// have been local ones, which must not reach the session. The commit is durable, because a record on another server may
+    /// soon say that the tick has succeeded.
     /// </remarks>
     public override string ReplaceAfterWork => field ??= $"""
         SELECT set_config('tenure.work_' || key, current_setting(key), true),
@@ -65,6 +66,6 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
         FROM json_each_text(CAST(@session AS json));
         {Replace}
         RETURNING set_config('role', current_setting('tenure.work_role'), true),
-            set_config('search_path', current_setting('tenure.work_search_path'), true)
+            set_config('search_path', current_setting('tenure.work_search_path'), true), {PostgresFenceTable.CommitDurably}
         """;
 }
