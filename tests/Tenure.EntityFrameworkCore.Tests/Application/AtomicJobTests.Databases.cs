@@ -36,6 +36,24 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         host.Tester.WouldRetry.ShouldBeTrue();
     }
 
+    /// <summary>A deferred trigger runs in the commit, and so sees its settings.</summary>
+    [SkippableFact]
+    public async Task A_tick_commits_durably_although_synchronous_commit_is_off()
+    {
+        await using AtomicHost host = new(Database);
+
+        await host.RunAsync(job => job.Connection.ExecuteAsync("""
+            SET LOCAL synchronous_commit = off;
+            CREATE TEMPORARY TABLE probe (id int);
+            CREATE FUNCTION pg_temp.note() RETURNS trigger LANGUAGE plpgsql AS
+                $$ BEGIN INSERT INTO orders (text) VALUES (current_setting('synchronous_commit')); RETURN NULL; END $$;
+            CREATE CONSTRAINT TRIGGER note AFTER INSERT ON probe INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION pg_temp.note();
+            INSERT INTO probe VALUES (1)
+            """));
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "on"]);
+    }
+
     [SkippableFact]
     public async Task A_session_that_the_server_has_ended_is_not_blamed_on_the_job()
     {
@@ -178,6 +196,49 @@ public sealed class MariaAtomicJobTests(MariaDatabase database) : AtomicJobTests
         await using AtomicHost host = new(Database);
 
         await AssertRefusedAsync(host, "cannot run TRUNCATE", job => job.Connection.ExecuteAsync("TRUNCATE orders"));
+    }
+
+    [SkippableTheory]
+    [InlineData("MyISAM", "INSERT INTO visits VALUES (2)")]
+    [InlineData("Aria", "insert ignore `visits` values (2)")]
+    [InlineData("MEMORY", "REPLACE INTO {0}.visits VALUES (2)")]
+    [InlineData("MyISAM", "DO 0; UPDATE `{0}`.`visits` AS `v` SET `v`.`id` = 2")]
+    [InlineData("MyISAM", "DELETE FROM visits")]
+    [InlineData("MyISAM", "DELETE `v`\nFROM `visits` AS `v`")]
+    public async Task A_write_to_a_table_that_cannot_roll_back_is_refused_until_that_is_converted(string engine, string write)
+    {
+        await using AtomicHost host = new(Database);
+        await host.StartAsync(async job =>
+        {
+            await job.Shop.AddOrderAsync("job");
+            await job.Shop.Database.ExecuteSqlRawAsync(write.Replace("{0}", job.Connection.Database));
+        });
+        await using Shop shop = Database.Open();
+        DbConnection other = shop.Database.GetDbConnection();
+        await other.ExecuteAsync($"CREATE OR REPLACE TABLE visits ENGINE = {engine} SELECT 1 AS id");
+
+        Exception refusal = await Should.ThrowAsync<InvalidOperationException>(host.Tester.RunJobAsync(host.Name));
+
+        refusal.Message.ShouldContain($"cannot write to visits, whose engine is {engine} instead of InnoDB");
+        (await other.QueryAsync<int>("SELECT id FROM visits")).ShouldBe([1]);
+        await other.ExecuteAsync("ALTER TABLE visits ENGINE = InnoDB");
+        await host.Tester.RunJobAsync(host.Name);
+        (await Database.ReadAsync()).ShouldBe(["seed", "job"]);
+    }
+
+    [SkippableFact]
+    public async Task A_table_that_cannot_roll_back_may_be_read_and_may_have_the_name_of_a_column()
+    {
+        await using AtomicHost host = new(Database);
+        await host.StartAsync(job => job.Connection.ExecuteAsync(
+            "INSERT INTO orders (text) SELECT word FROM text ON DUPLICATE KEY UPDATE text = 'again'"));
+        await using Shop shop = Database.Open();
+        await shop.Database.ExecuteSqlRawAsync("CREATE OR REPLACE TABLE text ENGINE = MyISAM SELECT 'read' AS word");
+
+        await host.Tester.RunJobAsync(host.Name);
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "read"]);
+        host.Warnings.ShouldBeEmpty();
     }
 
     [SkippableFact]

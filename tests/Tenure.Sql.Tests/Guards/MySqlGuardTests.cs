@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Dapper;
-using Microsoft.Extensions.Logging;
 using MySqlConnector;
 
 namespace Tenure.Sql.Tests;
@@ -193,16 +192,12 @@ public abstract partial class MySqlGuardTests<TDatabase>(TDatabase database) : G
     }
 
     [SkippableFact]
-    public async Task Another_table_that_cannot_roll_back_gets_a_warning_and_no_guard_with_a_column()
+    public async Task Another_table_that_cannot_roll_back_gets_no_guard_with_a_column()
     {
-        using LineLog warnings = new(LogLevel.Warning);
         await using DbConnection connection = await Database.OpenAsync();
         await Fence.ProvisionAsync(connection);
         await connection.ExecuteAsync($"CREATE TABLE {Table} (id int) ENGINE = MEMORY");
 
-        await Fence.RaiseAsync(connection, Token(1) with { Writes = new(warnings, ElectionRuntime.Of(time: null)) });
-
-        await warnings.WaitForAsync("TablesCannotRollBack", $"{Table} (MEMORY)");
         string script = SqlFence.ForGroup(Scope).GuardScript(SqlDialect.MySql, Table, new() { PartitionColumn = "id" });
         (await Should.ThrowAsync<DbException>(connection.ExecuteAsync(script))).Message.ShouldContain("InnoDB");
     }

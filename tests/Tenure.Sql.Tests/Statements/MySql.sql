@@ -10,7 +10,7 @@ INSERT IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@mem
 
 -- MySqlFenceTable AllWithoutRollback
 (SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
-    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() LIMIT 20)
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE())
 
 -- MySqlFenceTable CannotRaise
 (SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))
@@ -698,7 +698,7 @@ INSERT IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@mem
 
 -- MySqlPartitionFenceTable AllWithoutRollback
 (SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
-    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() LIMIT 20)
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE())
 
 -- MySqlPartitionFenceTable CannotRaise
 (SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Tenure;
 
 /// <summary>
-/// Finds tables that can neither roll back nor lock a row, such as MyISAM's. Tenure's own are refused. Others get one
-/// warning, because the work may not write them at all. So does each of a database's <see cref="FenceTable.ListDelays"/>.
+/// Finds tables that can neither roll back nor lock a row, such as MyISAM's. Tenure's own are refused at once, and others
+/// when an atomic run is about to write them. Each of a database's <see cref="FenceTable.ListDelays"/> gets one warning.
 /// </summary>
 internal sealed class StorageCheck(FenceTable table)
 {
@@ -16,6 +16,19 @@ internal sealed class StorageCheck(FenceTable table)
     private readonly ConcurrentDictionary<(string Server, string Database), long> _validUntil =
         new(concurrencyLevel: 1, capacity: 1);
 
+    private readonly ConcurrentDictionary<(string Server, string Database), Dictionary<string, string>> _engines =
+        new(concurrencyLevel: 1, capacity: 1);
+
+    /// <summary>Returns a table that the statement changes, and that had no transactions at the last check.</summary>
+    public (string Table, string Engine)? FindWithoutRollback(FenceRow row, string statement)
+    {
+        if (_engines.GetValueOrDefault(row.Place) is not { Count: > 0 } engines) return null;
+        if (StatementText.TargetsOf(statement).FirstOrDefault(engines.ContainsKey) is not { } name) return null;
+        // The next run must see that an operator has converted the table.
+        _validUntil[row.Place] = 0;
+        return (name, engines[name]);
+    }
+
     /// <exception cref="FenceException">One of Tenure's own tables has no transactions.</exception>
     public async Task RunIfDueAsync(FenceRow row, FencingToken token, CancellationToken cancellationToken)
     {
@@ -23,20 +36,20 @@ internal sealed class StorageCheck(FenceTable table)
             await WarnOfDelaysAsync(row, token, cancellationToken);
         if (table.OwnWithoutRollback is not { } query) return;
         if (_validUntil.GetValueOrDefault(row.Place) > Environment.TickCount64) return;
-        if (await ListAsync(row, query, cancellationToken) is { } own)
+        if (await ListAsync(row, query, cancellationToken) is { Count: > 0 } own)
         {
+            string names = string.Join(", ", own.Select(each => $"{each.Key} ({each.Value})"));
             throw new FenceException(
                 FenceProblem.Damaged,
-                $"The fence of {row.Subject} needs tables with transactions, but these have none: {own}. "
+                $"The fence of {row.Subject} needs tables with transactions, but these have none: {names}. "
                 + "Nothing was written. Convert each with ALTER TABLE name ENGINE = InnoDB.");
         }
 
+        _engines[row.Place] = await ListAsync(row, table.AllWithoutRollback!, cancellationToken);
         long until = Environment.TickCount64 + RecheckMilliseconds;
         bool isFirst = _validUntil.TryAdd(row.Place, until);
         _validUntil[row.Place] = until;
         if (!isFirst || token.Writes?.Logger is not ILogger logger) return;
-        if (await ListAsync(row, table.AllWithoutRollback!, cancellationToken) is { } others)
-            logger.TablesCannotRollBack(row.Scope, row.Place.Database, others);
         try
         {
             if (table.Dumps is { } dumps) await dumps.RunAsync(row.Connection, logger, cancellationToken);
@@ -66,12 +79,12 @@ internal sealed class StorageCheck(FenceTable table)
         }
     }
 
-    private static async Task<string?> ListAsync(FenceRow row, string query, CancellationToken cancellationToken)
+    private static async Task<Dictionary<string, string>> ListAsync(FenceRow row, string query, CancellationToken cancellationToken)
     {
         await using DbCommand command = row.Command(query);
         await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
-        List<string> tables = [];
-        while (await rows.ReadAsync(cancellationToken)) tables.Add($"{rows.GetString(0)} ({rows.GetString(1)})");
-        return tables.Count == 0 ? null : string.Join(", ", tables);
+        Dictionary<string, string> engines = new(StringComparer.OrdinalIgnoreCase);
+        while (await rows.ReadAsync(cancellationToken)) engines[rows.GetString(0)] = rows.GetString(1);
+        return engines;
     }
 }

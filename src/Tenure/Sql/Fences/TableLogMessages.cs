@@ -5,12 +5,6 @@ namespace Tenure;
 /// <summary>The log messages about the tables behind a fence.</summary>
 internal static partial class TableLogMessages
 {
-    [LoggerMessage(890, LogLevel.Warning,
-        "Election '{Election}': these tables of the database '{Database}' cannot roll back: {Tables}. A failed attempt "
-        + "keeps its writes there, and a retry repeats them. If the work writes them, convert them to InnoDB")]
-    public static partial void TablesCannotRollBack(
-        this ILogger logger, string election, string database, string tables);
-
     [LoggerMessage(891, LogLevel.Warning,
         "Election '{Election}': the guards of {Tables} in the database '{Database}' cannot be verified, because this "
         + "user may not see their triggers. If a table was replaced, it is unguarded. Grant TRIGGER on these tables")]

@@ -37,7 +37,7 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
         from table in new[] { Name, Positions.PositionName, Positions.LogName }
         select $"({MySqlCatalog.WithoutRollback} {MySqlCatalog.Is(table)})");
 
-    public override string AllWithoutRollback => $"({MySqlCatalog.WithoutRollback} table_schema = DATABASE() LIMIT 20)";
+    public override string AllWithoutRollback => $"({MySqlCatalog.WithoutRollback} table_schema = DATABASE())";
 
     public override string Read => $"({base.Read})";
 

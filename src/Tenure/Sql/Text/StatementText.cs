@@ -15,6 +15,9 @@ internal static partial class StatementText
     public static string CodeOf(string text, bool hasBackslashEscapes) =>
         (hasBackslashEscapes ? QuotedWithBackslashes() : Quoted()).Replace(text, match => match.Groups["comment"].Success ? " " : " _ ");
 
+    /// <summary>Returns the first table of each INSERT, REPLACE, UPDATE and DELETE of MySQL, without its schema.</summary>
+    public static IEnumerable<string> TargetsOf(string text) => Target().Matches(text).Select(match => match.Groups["table"].Value);
+
     /// <summary>Comments, strings and quoted names. One that never ends takes the rest, so the time stays linear.</summary>
     [GeneratedRegex(
         """
@@ -42,4 +45,12 @@ internal static partial class StatementText
         @"(?<![\w.@])(INSERT\b(?!\s*\()|DELETE\b|MERGE\s+INTO\b|EXEC(UTE)?\b|INTO\s+[^\s@]|UPDATE\b(?<!\b(FOR|KEY)\s+UPDATE))",
         Keywords)]
     private static partial Regex NestedWrite();
+
+    [GeneratedRegex(
+        """
+        \b(INSERT | REPLACE | UPDATE(?<!\bKEY\s+UPDATE) | DELETE(\s+\S+\s+FROM)?) \s+
+        ((LOW_PRIORITY|HIGH_PRIORITY|DELAYED|QUICK|IGNORE|INTO|FROM)\s+)* ((`[^`]+`|\w+)\.)? (`(?<table>[^`]+)` | "?(?<table>[\w$]+))
+        """,
+        Keywords | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex Target();
 }
