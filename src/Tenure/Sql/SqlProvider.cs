@@ -20,6 +20,9 @@ internal abstract partial class SqlProvider
     /// <summary>Whether the database is used only where the options name its dialect.</summary>
     public virtual bool IsExperimental => false;
 
+    /// <summary>Whether its default collations ignore case, and often trailing spaces too.</summary>
+    public virtual bool IgnoresCase => false;
+
     /// <summary>A sentence on what can hide a fence's row that exists; null if nothing can.</summary>
     public virtual string? HiddenRowAdvice => null;
 

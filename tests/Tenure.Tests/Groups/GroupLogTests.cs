@@ -53,7 +53,6 @@ public sealed class GroupLogTests
         a.Group.RefreshNames();
 
         await hosts.LogsAsync("this member owns 4 of 4 names");
-        await hosts.LogsAsync("the names 'Acme ' and 'acme' differ only in case or trailing spaces");
         await hosts.LogsAsync("1 in all, the first is 'bad name'");
         await a.HealthAsync(HealthStatus.Degraded, "and runs 4 names; 1 name is not valid");
         await StartAsync();

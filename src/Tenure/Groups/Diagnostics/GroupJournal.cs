@@ -21,7 +21,6 @@ internal sealed class GroupJournal
     private int _ignoredNames;
     private bool _hasRepeatedNames;
     private (int Owned, int Listed)? _ownedNames;
-    private (string, string)? _alikeNames;
 
     public GroupJournal(LeaderElection election, PartitionGroup group, bool isObserver = false)
     {
@@ -218,12 +217,6 @@ internal sealed class GroupJournal
     {
         if (_ownedNames != (owned, listed)) _log.NamesOwned(Name, owned, listed);
         _ownedNames = (owned, listed);
-    }
-
-    public void NamesAlike((string First, string Second)? pair)
-    {
-        if (pair is { } alike && pair != _alikeNames) _log.NamesAlike(Name, alike.First, alike.Second);
-        _alikeNames = pair;
     }
 
     /// <param name="first">Null if the list has no duplicates.</param>

@@ -63,11 +63,6 @@ internal static partial class GroupLogMessages
     [LoggerMessage(225, LogLevel.Information, "Group '{Election}': this member owns {Owned} of {Names} names")]
     public static partial void NamesOwned(this ILogger logger, string election, int owned, int names);
 
-    [LoggerMessage(226, LogLevel.Warning,
-        "Group '{Election}': the names '{First}' and '{Second}' differ only in case or trailing spaces. Each has its own owner and fence, "
-        + "so if your database compares them as equal, two works process the same rows")]
-    public static partial void NamesAlike(this ILogger logger, string election, string first, string second);
-
     [LoggerMessage(425, LogLevel.Warning,
         "Group '{Election}': the list has lost over half of its {Names} names; "
         + "they keep running until none has returned in {Count} reads, and added names start")]

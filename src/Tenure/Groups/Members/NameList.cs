@@ -59,7 +59,6 @@ internal sealed class NameList(
         bool isNew = _current is null || !names.SequenceEqual(_current);
         Publish(isNew ? names : _current, isStale: Hold.IsHolding);
         _first.TrySetResult();
-        if (isNew) journal.NamesAlike(FindAlike(names));
         return !Hold.IsHolding;
     }
 
@@ -84,19 +83,4 @@ internal sealed class NameList(
     }
 
     private static bool IsValid(string? name) => FencingToken.IsName(name) && name.Length <= MaxNameLength && OptionRules.IsUnicode(name);
-
-    /// <summary>
-    /// Returns two names that differ only in case or trailing spaces, or null. Many collations ignore case and trailing spaces. The works
-    /// of two such names then select the same rows.
-    /// </summary>
-    private static (string, string)? FindAlike(string[] names)
-    {
-        Dictionary<string, string> seen = new(names.Length, StringComparer.OrdinalIgnoreCase);
-        foreach (string name in names)
-        {
-            if (!seen.TryAdd(name.TrimEnd(), name)) return (seen[name.TrimEnd()], name);
-        }
-
-        return null;
-    }
 }

@@ -19,6 +19,8 @@ internal sealed class MySqlProvider : SqlProvider
 
     public override bool CommitsEachSchemaChange => true;
 
+    public override bool IgnoresCase => true;
+
     public override string SessionIdentity => "(SELECT COALESCE(DATABASE(), ''))";
 
     public override ServerStatements Server => new MySqlServerStatements();

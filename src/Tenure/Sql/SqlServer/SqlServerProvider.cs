@@ -22,6 +22,8 @@ internal sealed class SqlServerProvider : SqlProvider
 
     public override bool IgnoresEndedTransaction => true;
 
+    public override bool IgnoresCase => true;
+
     public override bool AllowsAsyncInOpenEvent => false;
 
     public override bool FunctionsCanWrite => false;
