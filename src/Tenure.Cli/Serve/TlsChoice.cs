@@ -40,14 +40,8 @@ internal sealed record TlsChoice(PortTls Clients, PortTls Peers, int Years)
                 + "this member connects to https URLs";
         if (Clients.Settings.NeedsCertificate && listenClient.FirstOrDefault(url => !url.IsSecure) is { } plain)
             yield return $"--client-cert-auth does not protect {plain}, where clients need no certificate";
-        if (Clients.Settings is { NeedsCertificate: true, TrustedCaFile: null })
-            yield return "--client-cert-auth without --trusted-ca-file accepts the certificates of every authority "
-                + "that this machine trusts";
         if (Peers.Settings.NeedsCertificate && listenPeer.FirstOrDefault(url => !url.IsSecure) is { } plainPeer)
             yield return $"--peer-client-cert-auth does not protect {plainPeer}, where members need no certificate";
-        if (Peers.Settings is { NeedsCertificate: true, TrustedCaFile: null })
-            yield return "--peer-client-cert-auth without --peer-trusted-ca-file accepts the certificates of every authority "
-                + "that this machine trusts";
     }
 
     /// <summary>Reads all files, and makes certificates where the settings require that.</summary>

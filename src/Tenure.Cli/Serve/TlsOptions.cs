@@ -97,6 +97,8 @@ internal sealed class TlsOptions
         if (peers is { IsAuto: true, Settings: { NeedsCertificate: true, CallingCertificateFile: null } })
             throw Wrong("--peer-auto-tls makes certificates that no authority has signed, so --peer-client-cert-auth "
                 + "and --peer-trusted-ca-file would refuse every member");
+        if (clients.Settings is { NeedsCertificate: true, TrustedCaFile: null }) throw NoAuthority("--");
+        if (peers.Settings is { NeedsCertificate: true, TrustedCaFile: null }) throw NoAuthority("--peer-");
         return new TlsChoice(clients, peers, arguments.Get(_years));
     }
 
@@ -167,6 +169,9 @@ internal sealed class TlsOptions
 
         return [.. suites];
     }
+
+    private static CommandFailedException NoAuthority(string prefix) => Wrong(
+        $"{prefix}client-cert-auth would accept the certificates of every public authority: name yours with {prefix}trusted-ca-file");
 
     private static CommandFailedException Wrong(string message) => new(message, ExitCode.WrongUsage);
 }

@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.DependencyInjection;
+using Tenure.Application;
 using Tenure.Groups;
 using Tenure.Jobs;
 using Tenure.Protocols.Groups;
@@ -101,8 +103,12 @@ public sealed partial class TenureBuilder
         ArgumentNullException.ThrowIfNull(list);
         if (Application.Tenants is not null)
             throw new InvalidOperationException($"{Application} has two calls of UseTenants: keep one, which serves all modules.");
+        AlikeTenants alike = new(Application);
+        Application.ForEachElection(election => election.AddRunFilter(alike.FilterAsync));
         Application.Tenants = new(
-            async (services, token) => await list(WorkActivator.Get<T>(services), token), enter, WorkActivator.MissingService<T>);
+            async (services, token) => alike.Remember(services, await list(WorkActivator.Get<T>(services), token)),
+            enter,
+            WorkActivator.MissingService<T>);
         return this;
     }
 

@@ -35,8 +35,7 @@ public sealed class SafetyFlagTests
     [InlineData("--enable-grpc-gateway=false", "always serves JSON")]
     [InlineData("--experimental-memory-mlock", "can be swapped out")]
     [InlineData("--max-learners 0", "one learner at a time")]
-    [InlineData("--peer-client-cert-auth", "does not protect http://localhost:2380")]
-    [InlineData("--peer-client-cert-auth", "certificates of every authority")]
+    [InlineData("--peer-client-cert-auth --peer-trusted-ca-file ca", "does not protect http://localhost:2380")]
     [InlineData("--experimental-enable-lease-checkpoint-persist", "without --feature-gates LeaseCheckpoint=true")]
     [InlineData("--lease-checkpoint-interval 1m", "without --feature-gates LeaseCheckpoint=true")]
     public void A_missing_protection_is_named(string flags, string warning) =>

@@ -330,7 +330,7 @@ public sealed class ServeSettingsTests
             initial-cluster:
             experimental-watch-progress-notify-interval: 5000000000
             listen-peer-urls: https://127.0.0.1:1
-            peer-transport-security: { cert-file: c, key-file: k, client-cert-auth: yes, allowed-cn: [a, b] }
+            peer-transport-security: { cert-file: c, key-file: k, trusted-ca-file: t, client-cert-auth: yes, allowed-cn: [a, b] }
             """);
 
         ServeSettings settings = ReadWith("ETCD_DATA_DIR=d", "--name", "typed", "--config-file", folder["etcd.yaml"]);
@@ -341,9 +341,7 @@ public sealed class ServeSettingsTests
         settings.Tls.Peers.Settings.AllowedNames.ShouldBe(["a", "b"]);
         settings.Warnings.ShouldBe([
             "only --config-file counts, so these settings are ignored: --name, ETCD_DATA_DIR",
-            $"etcd has no such settings, so they are ignored in '{folder["etcd.yaml"]}': colour",
-            "--peer-client-cert-auth without --peer-trusted-ca-file accepts the certificates of every authority "
-                    + "that this machine trusts",]);
+            $"etcd has no such settings, so they are ignored in '{folder["etcd.yaml"]}': colour"]);
     }
 
     [Fact]

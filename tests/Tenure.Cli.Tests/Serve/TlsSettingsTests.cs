@@ -15,11 +15,11 @@ public sealed class TlsSettingsTests
     [Fact]
     public void The_two_ports_have_certificates_of_their_own()
     {
-        TlsChoice tls = Read($"{Secure} --trusted-ca-file ca {SecurePeers} --peer-cert-allowed-cn a,b --peer-client-cert-auth").Tls;
+        TlsChoice tls = Read($"{Secure} --trusted-ca-file ca {SecurePeers} --peer-cert-allowed-cn a,b --peer-trusted-ca-file pca").Tls;
 
         TlsSettings clients = tls.Clients.Settings;
         (clients.CertificateFile, clients.KeyFile, clients.TrustedCaFile, clients.NeedsCertificate).ShouldBe(("c", "k", "ca", true));
-        (tls.Peers.Settings.TrustedCaFile, tls.Peers.Settings.NeedsCertificate).ShouldBe((null, true));
+        (tls.Peers.Settings.TrustedCaFile, tls.Peers.Settings.NeedsCertificate).ShouldBe(("pca", true));
         tls.Peers.Settings.AllowedNames.ShouldBe(["a", "b"]);
     }
 
@@ -77,6 +77,12 @@ public sealed class TlsSettingsTests
     [InlineData(
         SecurePeers + " --peer-cert-allowed-cn a --peer-cert-allowed-hostname b",
         "--peer-cert-allowed-hostname and --peer-cert-allowed-cn: set only one of them")]
+    [InlineData(
+        Secure + " --client-cert-auth",
+        "--client-cert-auth would accept the certificates of every public authority: name yours with --trusted-ca-file")]
+    [InlineData(
+        SecurePeers + " --peer-client-cert-auth",
+        "--peer-client-cert-auth would accept the certificates of every public authority: name yours with --peer-trusted-ca-file")]
     public void Settings_that_contradict_each_other_or_would_protect_nobody_are_refused(string typed, string rule)
     {
         CommandFailedException refusal = Should.Throw<CommandFailedException>(() => Read(typed));
@@ -90,7 +96,6 @@ public sealed class TlsSettingsTests
     [InlineData(
         "--listen-client-urls https://10.0.0.1:1,http://127.0.0.1:3 --cert-file c --key-file k --trusted-ca-file ca",
         "--client-cert-auth does not protect http://127.0.0.1:3")]
-    [InlineData(Secure + " --client-cert-auth", "--client-cert-auth without --trusted-ca-file accepts the certificates of every authority")]
     [InlineData(
         "--peer-cert-file c --peer-key-file k",
         "--listen-peer-urls has no https URL, so the settings for the members' TLS apply only where")]

@@ -105,6 +105,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         string? verb = TransactionStatements.FindControl(code);
         if (Provider.CommitsEachSchemaChange) verb ??= TransactionStatements.FindImplicitCommit(code);
         if (verb is not null) throw Refuse($"run {verb}, which would end its transaction early");
+        if (writes && Row.Table.Storage.FindWithoutRollback(Row, command.CommandText) is var (table, engine))
+            throw Refuse($"write to {table}, whose engine is {engine} instead of InnoDB, and cannot roll back");
         // On PostgreSQL, a transaction that has aborted itself would fail in the same way without Tenure, until its rollback.
         bool errorsAbort = Row.Table.RequireTransaction is null;
         bool isOwnError = errorsAbort && user == _lastUser && user == Savepoints.InnermostOwner;
