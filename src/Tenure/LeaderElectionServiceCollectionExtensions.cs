@@ -21,8 +21,8 @@ public static class LeaderElectionServiceCollectionExtensions
 
     /// <summary>
     /// Adds this process as a candidate of an election. Choose the backend on the builder, for example
-    /// with <c>UseEtcd</c>. Without a choice, the election works among the processes of this machine, in the user's own
-    /// directory (<c>UseLocal</c>). The container offers the election as an <see cref="ILeaderElection"/> and an
+    /// with <c>UseEtcd</c>. Without a choice, the host starts only in the environment Development, where it behaves as with
+    /// <c>UseLocal</c>. The container offers the election as an <see cref="ILeaderElection"/> and an
     /// <see cref="ILeaderStatus"/>, with the election's name as their key, and also without a key if there is only one election.
     /// </summary>
     /// <exception cref="ArgumentException">The name is not valid, or was added before.</exception>
@@ -33,6 +33,7 @@ public static class LeaderElectionServiceCollectionExtensions
         LeaderElectionBuilder builder = new(services, Registry.Add(name, services));
         services.AddLogging();
         ApplicationClients.AddTo(services);
+        EarlyChecks.AddTo(services);
         // A real service measures leases by a real clock, so the container's clock, which may be a fake, must not.
         services.TryAddSingleton(_ => ElectionRuntime.Of(time: null));
         builder.AddOptions(configure);
@@ -134,6 +135,7 @@ public static class LeaderElectionServiceCollectionExtensions
         IElectionBackend? backend = provider.GetKeyedService<IElectionBackend>(name);
         if (backend is null)
         {
+            if (!provider.IsDevelopment() && !DocumentTool.IsRunning) throw StartupChecks.NoBackend(name);
             if (HeldAlone.TryAdd(name, true)) context.Logger.HeldAlone(name, OwnMachine.Reach);
             ILoggerFactory loggers = provider.GetRequiredService<ILoggerFactory>();
             return LeaderElection.CreateLocal(name, local: null, context.Options, context.Runtime.Time, loggers);

@@ -75,7 +75,6 @@ public sealed partial class LeaderElectionBuilder
     public LeaderElectionBuilder UseBackend(Func<IServiceProvider, string, LeaderElectionOptions, IElectionBackend> connect)
     {
         ArgumentNullException.ThrowIfNull(connect);
-        // Without a backend, the election would work on this machine alone, so null must be an error.
         return UseBuiltInBackend((provider, context) => new CustomBackend(
             connect(provider, context.Name, context.Options)
                 ?? throw new InvalidOperationException($"Election '{Name}': the function given to {nameof(UseBackend)} returned null."),

@@ -13,21 +13,18 @@ internal static class StartupChecks
     private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MigrationPollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>
-    /// Throws if an election has a fence but no backend. Without a backend, each machine would have a leader, and their tokens would
-    /// compete at one fence.
-    /// </summary>
+    /// <summary>A fence needs a backend even in Development, because the tokens of each machine's leader would compete at it.</summary>
     /// <exception cref="BrokenOptionsException">The election has a fence and names no service.</exception>
     public static void CheckBackend(HostedElection hosted)
     {
-        string election = hosted.Name;
         bool hasBackend = hosted.Services.GetService<BackendOverride>() is not null
-            || hosted.Services.GetKeyedService<IElectionBackend>(election) is not null;
-        if (hasBackend || !hosted.Registration.HasFence) return;
-        throw new BrokenOptionsException(election, typeof(LeaderElectionOptions), [
-            $"Election '{election}' has a fence but no backend. Call UsePostgres, UseEtcd or another; "
-            + "or UseLocal() for one machine."]);
+            || hosted.Services.GetKeyedService<IElectionBackend>(hosted.Name) is not null;
+        if (!hasBackend && hosted.Registration.HasFence) throw NoBackend(hosted.Name);
     }
+
+    public static BrokenOptionsException NoBackend(string election) => new(election, typeof(LeaderElectionOptions), [
+        $"Election '{election}' has no backend, so each machine would elect its own leader: call UsePostgres, UseSql, UseRedis "
+        + "or another backend, or UseLocal() if all replicas share one machine."]);
 
     /// <exception cref="BrokenOptionsException">A work cannot be created.</exception>
     public static void CheckWorkload(HostedElection hosted)

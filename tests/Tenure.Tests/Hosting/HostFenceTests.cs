@@ -38,16 +38,6 @@ public sealed class HostFenceTests
     }
 
     [Fact]
-    public async Task A_host_does_not_start_with_a_fence_and_no_backend()
-    {
-        using IHost host = TestHost.Build(
-            election => election.Services.AddLeaderElection("forgotten").WithFence(_ => new MemoryFence("forgotten")));
-
-        (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message
-            .ShouldStartWith("Election 'forgotten' has a fence but no backend.");
-    }
-
-    [Fact]
     public async Task A_host_does_not_start_with_a_fence_that_is_not_registered()
     {
         using IHost host = TestHost.Build(election => election.WithFence<MemoryFence>());

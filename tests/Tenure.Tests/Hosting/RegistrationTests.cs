@@ -301,16 +301,16 @@ public sealed class RegistrationTests
     }
 
     [Fact]
-    public async Task An_election_of_which_nobody_says_where_it_is_held_is_reported_once()
+    public async Task An_election_of_which_nobody_says_where_it_is_held_is_reported_once_in_development()
     {
         LineLog log = new();
         foreach (string name in new[] { "nowhere", "nowhere", "here" })
         {
-            ServiceCollection services = new();
-            services.AddLogging(logging => logging.AddProvider(log));
-            LeaderElectionBuilder election = services.AddLeaderElection(name);
+            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = Environments.Development });
+            builder.Logging.AddProvider(log);
+            LeaderElectionBuilder election = builder.Services.AddLeaderElection(name);
             if (name == "here") election.UseLocal();
-            await using ServiceProvider provider = services.BuildServiceProvider();
+            await using ServiceProvider provider = builder.Services.BuildServiceProvider();
             provider.GetRequiredService<ILeaderElection>();
         }
 

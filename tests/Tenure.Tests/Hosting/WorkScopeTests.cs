@@ -65,7 +65,7 @@ public sealed class WorkScopeTests
     private static IServiceCollection Register(Random random)
     {
         IServiceCollection services = new ServiceCollection();
-        services.AddLeaderElection("work").WithFence(_ => new MemoryFence("work"));
+        services.AddLeaderElection("work").UseInMemory().WithFence(_ => new MemoryFence("work"));
         for (int count = random.Next(2, 10); count > 0; count--)
         {
             (Type open, Type[] classes) = random.Next(2) == 0 ? (typeof(ILeaf<>), Leaves) : (typeof(IBranch<>), Branches);

@@ -19,11 +19,11 @@ public sealed class LocalRegistrationTests : IDisposable
     }
 
     [Fact]
-    public async Task An_election_of_which_nobody_says_where_it_is_held_is_held_in_the_users_own_directory()
+    public async Task An_election_without_a_directory_is_held_in_the_users_own_directory()
     {
         Environment.SetEnvironmentVariable(StateHome, _folder["state"]);
         ServiceCollection services = new();
-        services.AddLeaderElection("work");
+        services.AddLeaderElection("work").UseLocal();
         await using ServiceProvider provider = services.BuildServiceProvider();
 
         await using Leadership leadership = await provider.GetRequiredService<ILeaderElection>().CampaignAsync();

@@ -6,10 +6,7 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// <summary>Lets the processes of this machine hold elections without a server.</summary>
 public static class LocalLeaderElectionBuilderExtensions
 {
-    /// <summary>
-    /// Keeps the election in this directory of this machine, or by default in the user's own directory. An election
-    /// without any backend also uses the user's own directory.
-    /// </summary>
+    /// <summary>Keeps the election in this directory of this machine, or by default in the user's own directory.</summary>
     public static LeaderElectionBuilder UseLocal(this LeaderElectionBuilder builder, string? directory = null) =>
         builder.UseLocal(local => local.Directory = directory ?? local.Directory);
 
