@@ -53,7 +53,8 @@ orders.MapPost("", async (string product, Shop shop) =>
     return order.Id;
 });
 
-// Add RequireAuthorization with your operators' policy. Without one, the host starts only in Development.
+// Give the group and the page your operators' policy with RequireAuthorization. Until the page has one, the host starts only
+// in Development.
 RouteGroupBuilder admin = app.MapGroup("/admin");
 admin.MapTenure("/tenure");
 admin.MapPut("/tenants/{name}", async (string name, Catalog catalog, Shop shop, PartitionGroup group) =>

@@ -4,105 +4,74 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Tenure.AspNetCore;
 
 /// <summary>
-/// Keeps a dashboard without authorization out of production, and one whose policy cannot work out of every environment.
-/// It also marks its dashboard's endpoints.
+/// Demands that the application chooses who may use a dashboard. The default policy, the fallback policy and a route group's policy
+/// do not count, because they often admit every customer. In the endpoints' metadata, the page's own entries follow this object.
 /// </summary>
-internal sealed class DashboardAccess(IServiceProvider services, string pattern, bool showsMessages)
+/// <param name="services">The host's services.</param>
+/// <param name="pattern">The page's path.</param>
+/// <param name="page">Builds the page's endpoints without the route groups around them, which it can do before the host starts.</param>
+internal sealed class DashboardAccess(IServiceProvider services, string pattern, EndpointDataSource page)
 {
-    private readonly ILogger _logger = services.GetRequiredService<ILogger<LeaderElection>>();
+    private const string Advice = "add .RequireAuthorization(policy => policy.RequireRole(\"operator\")) to that call, "
+        + "or .AllowAnonymous() if something else keeps others away from it.";
+
     private readonly bool _isDevelopment = services.GetRequiredService<IHostEnvironment>().IsDevelopment();
 
-    /// <summary>By this service, <see cref="WebApplication"/> decides whether it adds the middleware for authorization.</summary>
-    private readonly bool _lacksServices =
-        services.GetService<IServiceProviderIsService>()?.IsService(typeof(IAuthorizationHandlerProvider)) == false;
+    private string Refusal => _isDevelopment
+        ? $"MapTenure(\"{pattern}\") has no authorization policy of its own, so it serves only direct requests to localhost: "
+            + $"in a container or behind a proxy, {Advice}"
+        : $"MapTenure(\"{pattern}\") needs an authorization policy of its own outside Development, because a default, fallback or "
+            + $"group's policy may admit customers: {Advice}";
 
-    private AuthorizationPolicy? Fallback => services.GetService<IOptions<AuthorizationOptions>>()?.Value.FallbackPolicy;
-
-    public static void Require(IEndpointConventionBuilder endpoints, IServiceProvider services, string pattern, bool showsMessages)
+    public void Protect(IEndpointConventionBuilder endpoints)
     {
-        DashboardAccess access = new(services, pattern, showsMessages);
-        if (access._isDevelopment && !access._lacksServices) return;
-        endpoints.WithMetadata(access).Finally(access.Complete);
+        endpoints.WithMetadata(this).Finally(Complete);
+        services.GetService<EarlyChecks>()?.Add(Check);
 
-        // The policies are known only when the pipeline is built, and it is too late to add a hosted service.
-        if (services.GetService<StartupGate>() is { } gate) gate.AddCheck(access.Check);
-        else services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(access.CheckOrStop);
+        // A Startup class maps the page only after the early checks, and it is too late to add a hosted service.
+        if (services.GetService<StartupGate>() is { } gate) gate.AddCheck(Check);
+        else services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(CheckOrStop);
     }
 
-    private static bool IsPolicy(object item) =>
-        item is IAuthorizeData or AuthorizationPolicy or IAuthorizationRequirementData;
+    private static bool IsChosenPolicy(object item) => item is AuthorizationPolicy or IAuthorizationRequirementData
+        || (item is IAuthorizeData data && !string.IsNullOrWhiteSpace(data.Policy + data.Roles));
+
+    private bool HasChoice(IEnumerable<object> metadata)
+    {
+        object[] own = [.. metadata.SkipWhile(item => item != this)];
+        // A policy without the attribute would be ignored if UseAuthorization precedes UseRouting.
+        return own.OfType<IAllowAnonymous>().Any() || (own.Any(IsChosenPolicy) && metadata.OfType<IAuthorizeData>().Any());
+    }
 
     private void Complete(EndpointBuilder endpoint)
     {
         IList<object> metadata = endpoint.Metadata;
-        if (Fallback is { } fallback && !metadata.Any(IsPolicy))
+        if (HasChoice(metadata))
         {
-            // Only with the attribute does the framework refuse a request that has not passed UseAuthorization.
-            metadata.Add(new AuthorizeAttribute());
-            metadata.Add(fallback);
+            // A route group's AllowAnonymous would override the page's policy.
+            foreach (IAllowAnonymous inherited in metadata.TakeWhile(item => item != this).OfType<IAllowAnonymous>().ToArray())
+                metadata.Remove(inherited);
+            return;
         }
 
-        // The server listens for a moment before the check at the startup.
-        if (ProblemOf([.. metadata]) is { } problem)
-            endpoint.RequestDelegate = http => http.WriteProblemAsync(StatusCodes.Status403Forbidden, problem);
-    }
-
-    private string? ProblemOf(IReadOnlyList<object> metadata)
-    {
-        if (_lacksServices && metadata.OfType<IAuthorizeData>().Any())
-        {
-            return $"MapTenure(\"{pattern}\") requires authorization, but its services are missing. Call "
-                + "builder.Services.AddAuthorization(), and AddAuthentication with your service's login.";
-        }
-
-        if (_isDevelopment) return null;
-
-        // What precedes this object comes from the route groups around the dashboard.
-        bool isOpenOnPurpose = metadata.SkipWhile(item => item != this).OfType<IAllowAnonymous>().Any();
-        if (isOpenOnPurpose) return null;
-        if (metadata.OfType<IAllowAnonymous>().Any())
-        {
-            return $"MapTenure(\"{pattern}\") is in a route group with AllowAnonymous, which overrides every "
-                + "authorization policy. Map it outside that group.";
-        }
-
-        // A policy without the attribute would be ignored if UseAuthorization precedes UseRouting.
-        return metadata.OfType<IAuthorizeData>().Any()
-            ? null
-            : $"MapTenure(\"{pattern}\") needs an authorization policy outside the environment Development. Add "
-                + ".RequireAuthorization(policy), or .AllowAnonymous() if something else keeps others away from it.";
+        // Outside Development, the server can listen for a moment before a late check stops the host.
+        RequestDelegate serve = endpoint.RequestDelegate!;
+        endpoint.RequestDelegate = http =>
+            _isDevelopment && LocalRequest.IsDirect(http) ? serve(http) : http.WriteProblemAsync(StatusCodes.Status403Forbidden, Refusal);
     }
 
     private void Check()
     {
-        EndpointMetadataCollection? metadata = services.GetRequiredService<EndpointDataSource>().Endpoints
-            .Select(endpoint => endpoint.Metadata)
-            .FirstOrDefault(each => each.Contains(this));
-        if (metadata is null) return;
-        if (ProblemOf(metadata) is { } problem)
-            throw new BrokenOptionsException(pattern, typeof(TenureDashboardOptions), [problem]);
-        if (_isDevelopment) return;
-        if (metadata.GetMetadata<IAllowAnonymous>() is not null) _logger.DashboardOpen(pattern);
-        else if (showsMessages && !metadata.Any(IsChosenPolicy)) _logger.DashboardShowsMessages(pattern);
-    }
+        EndpointMetadataCollection metadata = page.Endpoints[0].Metadata;
+        if (!_isDevelopment && !HasChoice(metadata)) throw Broken(Refusal);
+        if (PolicyCheck.FindProblem(metadata, services) is { } problem) throw Broken($"MapTenure(\"{pattern}\") {problem}");
 
-    /// <summary>
-    /// Whether this metadata names a policy or roles. The default policy and the fallback policy usually admit all users of the
-    /// application.
-    /// </summary>
-    private bool IsChosenPolicy(object item) => item switch
-    {
-        IAuthorizationRequirementData => true,
-        IAuthorizeData data => !string.IsNullOrWhiteSpace(data.Policy) || !string.IsNullOrWhiteSpace(data.Roles),
-        AuthorizationPolicy policy => policy != Fallback,
-        _ => false,
-    };
+        BrokenOptionsException Broken(string message) => new(pattern, typeof(TenureDashboardOptions), [message]);
+    }
 
     /// <summary>
     /// Runs the check in a host without work, and stops the host if it fails. The host would only log this callback's exception.

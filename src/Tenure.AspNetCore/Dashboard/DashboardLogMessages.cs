@@ -13,16 +13,7 @@ internal static partial class DashboardLogMessages
     public static partial void DashboardActionFailed(
         this ILogger logger, string user, string action, string name, string failure);
 
-    [LoggerMessage(387, LogLevel.Warning,
-        "Dashboard: '{Path}' allows anonymous users, so everybody who can reach it can use it")]
-    public static partial void DashboardOpen(this ILogger logger, string path);
-
     [LoggerMessage(601, LogLevel.Information,
         "Dashboard: '{User}' requested {Ticks} failed ticks of {Jobs} jobs again; {OmittedJobs} jobs have ticks that were left out")]
     public static partial void DashboardRerun(this ILogger logger, string user, int ticks, int jobs, int omittedJobs);
-
-    [LoggerMessage(602, LogLevel.Warning,
-        "Dashboard: '{Path}' has no authorization policy of its own, so every user whom the default policy admits can read the error "
-        + "messages and the output of all jobs and tenants. Pass a policy to RequireAuthorization, or set HideOutputAndMessages")]
-    public static partial void DashboardShowsMessages(this ILogger logger, string path);
 }

@@ -15,7 +15,8 @@ public static class TenureDashboardEndpointRouteBuilderExtensions
 {
     /// <summary>
     /// Serves a page with this application's jobs, groups and elections and an operator's actions, and a JSON API below
-    /// it. Outside the environment Development, the host does not start unless an authorization policy covers them.
+    /// it. Pass a policy to <c>RequireAuthorization</c> on the result, or call <c>AllowAnonymous</c>. Otherwise the host starts only
+    /// in the environment Development, where the page then serves only direct requests to localhost.
     /// </summary>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="pattern">The page's path.</param>
@@ -33,7 +34,7 @@ public static class TenureDashboardEndpointRouteBuilderExtensions
         RouteGroupBuilder group = endpoints.MapGroup(pattern).ExcludeFromDescription();
         // The output cache ignores a response's Cache-Control.
         group.WithMetadata(new OutputCacheAttribute { NoStore = true });
-        DashboardAccess.Require(group, endpoints.ServiceProvider, pattern, showsMessages: !options.HideOutputAndMessages);
+        new DashboardAccess(endpoints.ServiceProvider, pattern, endpoints.DataSources.Last()).Protect(group);
         LocalReplica replica = EnableReports(endpoints.ServiceProvider, options);
         new DashboardEndpoints(endpoints.ServiceProvider, replica, options.ReadOnly, options.HideOutputAndMessages).MapTo(group);
         return group;

@@ -1,7 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -12,18 +11,41 @@ public sealed class AuthorizationTests
 {
     private static readonly object Report = new { name = "report" };
 
+    private static readonly Dictionary<string, Action<WebApplication>> Unchosen = new()
+    {
+        ["the fallback policy"] = app => app.MapTenure(),
+        ["the default policy"] = app => app.MapTenure().RequireAuthorization(),
+        ["an attribute"] = app => app.MapTenure().WithMetadata(new AuthorizeAttribute()),
+        ["only a scheme"] = app => app.MapTenure().RequireAuthorization(new AuthorizeAttribute { AuthenticationSchemes = "Cookies" }),
+        ["a group's policy"] = app => app.MapGroup("/api").RequireAuthorization("staff").MapTenure().RequireAuthorization(),
+        ["an anonymous group"] = app => app.MapGroup("").AllowAnonymous().MapTenure(),
+        ["a read-only page"] = app => app.MapTenure("/status", page => page.ReadOnly = page.HideOutputAndMessages = true),
+        ["a policy that the framework may ignore"] = app =>
+            app.MapTenure().WithMetadata(new AuthorizationPolicyBuilder().RequireRole("operator").Build()),
+    };
+
+    public static TheoryData<string> UnchosenNames => [.. Unchosen.Keys];
+
     [Fact]
     public void The_examples_are_the_code_of_these_tests() => new ManualPage("docs/library/dashboard.md").ShouldHaveItsCodeInThisFile();
 
-    [Fact]
-    public async Task A_host_without_a_policy_starts_only_in_development()
+    [Theory]
+    [MemberData(nameof(UnchosenNames))]
+    public async Task A_page_without_a_policy_of_its_own_is_refused_before_the_first_startup_step(string name)
     {
-        (await Should.ThrowAsync<OptionsValidationException>(() => Replica.StartAsync(AddJob, app => app.MapTenure())))
-            .Message.ShouldContain("needs an authorization policy");
+        bool hasRun = false;
 
-        await using Replica replica = await Replica.StartAsync(AddJob, app => app.MapTenure(), environment: "Development");
-        replica.Role = null;
-        (await replica.PostAsync("jobs/pause", Report)).ShouldBe("204");
+        OptionsValidationException refusal = await Should.ThrowAsync<OptionsValidationException>(() => Replica.StartAsync(
+            builder =>
+            {
+                builder.Services.AddAuthorizationBuilder().AddFallbackPolicy("all", policy => policy.RequireAuthenticatedUser());
+                builder.Services.AddJobs("shop").UseInMemory().Add("report", Schedule.Never, Replica.Succeed)
+                    .RunAtStartup("migrate", (_, _) => Task.FromResult(hasRun = true));
+            },
+            Unchosen[name]));
+
+        refusal.Message.ShouldMatch("needs an authorization policy of its own .*RequireAuthorization.*AllowAnonymous");
+        hasRun.ShouldBeFalse();
     }
 
     [Fact]
@@ -41,93 +63,38 @@ public sealed class AuthorizationTests
     [Theory]
     [InlineData("Development")]
     [InlineData("Production")]
-    public async Task A_host_with_a_policy_does_not_start_without_the_services_for_authorization(string environment)
-    {
-        await using WebApplication guarded = Build(), open = Build();
-        guarded.MapTenure().RequireAuthorization(policy => policy.RequireRole("operator"));
-        IEndpointConventionBuilder page = open.MapTenure();
-        if (environment == "Production") page.AllowAnonymous();
-
-        (await Should.ThrowAsync<OptionsValidationException>(() => guarded.StartAsync()))
-            .Message.ShouldContain("Call builder.Services.AddAuthorization()");
-
-        await open.StartAsync();
-        using HttpClient http = new();
-        (await http.GetStringAsync(new Uri($"{open.Urls.Single()}/tenure/api/state"))).ShouldContain("report");
-        await open.StopAsync();
-
-        WebApplication Build()
-        {
-            WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = environment });
-            builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-            builder.Services.AddRouting();
-            AddJob(builder);
-            return builder.Build();
-        }
-    }
-
-    [Fact]
-    public async Task The_policy_of_a_group_and_the_fallback_policy_count()
-    {
-        await using Replica grouped = await Replica.StartAsync(AddJob, app => app.MapGroup("/tenure").RequireAuthorization().MapTenure(""));
-        await using Replica fallback = await Replica.StartAsync(
-            builder =>
-            {
-                AddJob(builder);
-                builder.Services.AddAuthorizationBuilder().AddFallbackPolicy("all", policy => policy.RequireRole("operator"));
-            },
-            app => app.MapTenure());
-
-        await ShouldRefuseAsync(grouped, role: null);
-        await ShouldRefuseAsync(fallback, "customer");
-    }
-
-    [Fact]
-    public async Task A_policy_that_the_framework_may_ignore_does_not_count()
-    {
-        AuthorizationPolicy policy = new AuthorizationPolicyBuilder().RequireRole("operator").Build();
-
-        (await Should.ThrowAsync<OptionsValidationException>(() => Replica.StartAsync(AddJob, app => app.MapTenure().WithMetadata(policy))))
-            .Message.ShouldContain("RequireAuthorization");
-    }
-
-    [Fact]
-    public async Task Anonymous_access_must_be_allowed_on_the_dashboard_itself()
-    {
-        (await Should.ThrowAsync<OptionsValidationException>(
-                () => Replica.StartAsync(AddJob, app => app.MapGroup("").AllowAnonymous().MapTenure().RequireAuthorization())))
-            .Message.ShouldContain("overrides every authorization policy");
-
-        await using Replica replica = await Replica.StartAsync(AddJob, app => app.MapTenure().AllowAnonymous());
-        replica.Role = null;
-        (await StatusAsync(replica, "")).ShouldBe(HttpStatusCode.OK);
-        replica.Log.ShouldHaveSingleItem().ShouldContain("allows anonymous users");
-    }
-
-    [Fact]
-    public async Task A_page_that_shows_messages_without_a_policy_of_its_own_is_a_warning()
+    public async Task The_pages_own_policy_applies_even_in_an_anonymous_group(string environment)
     {
         await using Replica replica = await Replica.StartAsync(
-            builder =>
-            {
-                AddJob(builder);
-                builder.Services.AddAuthorizationBuilder()
-                    .AddFallbackPolicy("all", policy => policy.RequireAuthenticatedUser())
-                    .AddPolicy("staff", policy => policy.RequireRole("operator"));
-            },
-            app =>
-            {
-                app.MapTenure("/default", page => page.ReadOnly = true).RequireAuthorization();
-                app.MapTenure("/scheme").RequireAuthorization(new AuthorizeAttribute { AuthenticationSchemes = "Cookies" });
-                app.MapTenure("/fallback");
-                app.MapTenure("/hidden", page => page.HideOutputAndMessages = true).RequireAuthorization();
-                app.MapTenure("/named").RequireAuthorization("staff");
-                app.MapTenure("/role").RequireAuthorization(new AuthorizeAttribute { Roles = "operator" });
-                app.MapGroup("/group").RequireAuthorization("staff").MapTenure().RequireAuthorization();
-            });
+            AddJob,
+            app => app.MapGroup("").AllowAnonymous().MapTenure().RequireAuthorization(new AuthorizeAttribute { Roles = "operator" }),
+            environment: environment);
+        replica.Http.DefaultRequestHeaders.Add("X-Forwarded-For", "203.0.113.7");
 
-        replica.Log.Select(line => line.Split('\'')[1]).ShouldBe(["/default", "/scheme", "/fallback"], ignoreOrder: true);
-        replica.Log.ShouldAllBe(line => line.Contains("HideOutputAndMessages"));
+        await ShouldRefuseAsync(replica, "customer");
+    }
+
+    [Fact]
+    public async Task A_groups_policy_applies_beside_the_pages_own()
+    {
+        await using Replica replica = await Replica.StartAsync(
+            AddJob, app => app.MapGroup("").RequireAuthorization(group => group.RequireRole("operator")).MapTenure()
+                .RequireAuthorization(page => page.RequireAuthenticatedUser()));
+
+        await ShouldRefuseAsync(replica, "customer");
+    }
+
+    [Theory]
+    [InlineData("Development")]
+    [InlineData("Production")]
+    public async Task A_page_that_allows_anonymous_users_serves_everybody(string environment)
+    {
+        await using Replica replica = await Replica.StartAsync(AddJob, app => app.MapTenure().AllowAnonymous(), environment: environment);
+        replica.Role = null;
+        replica.Http.DefaultRequestHeaders.Host = "shop.internal";
+
+        (await StatusAsync(replica, "")).ShouldBe(HttpStatusCode.OK);
+        replica.Log.ShouldBeEmpty();
     }
 
     [Fact]
@@ -186,7 +153,7 @@ public sealed class AuthorizationTests
             app =>
             {
                 app.UseCors(cors => cors.SetIsOriginAllowed(_ => true).AllowCredentials());
-                app.MapTenure().RequireAuthorization();
+                app.MapTenure().RequireAuthorization("staff");
             });
 
         // A link on another site has no origin, and that site cannot read the response.

@@ -72,8 +72,8 @@ public sealed class HiddenOutputTests
 
     private static Task<Replica> StartAsync(Action<WebApplicationBuilder> add) => Replica.StartAsync(add, app =>
     {
-        app.MapTenure("/tenure", page => page.KeepErrorMessages = true).RequireAuthorization();
-        app.MapTenure("/status", page => page.HideOutputAndMessages = true).RequireAuthorization();
+        app.MapTenure("/tenure", page => page.KeepErrorMessages = true).RequireAuthorization("staff");
+        app.MapTenure("/status", page => page.HideOutputAndMessages = true).RequireAuthorization("staff");
     });
 
     /// <summary>Waits until the ordinary page shows the secret, and returns the response of the other one.</summary>

@@ -97,7 +97,7 @@ public sealed class OutputTests(Browser browser)
         IBrowser chromium = await browser.StartAsync();
         await using Replica replica = await Replica.StartAsync(
             builder => builder.Services.AddJobs("shop").UseInMemory().Add("bill", Schedule.Never, Bill, job => job.KeepOutput = true),
-            app => app.MapTenure("/tenure", page => page.HideOutputAndMessages = true).RequireAuthorization());
+            app => app.MapTenure("/tenure", page => page.HideOutputAndMessages = true).RequireAuthorization("staff"));
         await replica.Jobs.GetJob("bill").RunNowAsync();
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
 

@@ -166,7 +166,7 @@ public sealed class PageTests(Browser browser)
         await using PostgresServer server = await PostgresServer.StartAsync();
         await using Replica replica = await Replica.StartAsync(
             builder => builder.Services.AddJobs("shop").UsePostgres(server.ConnectionString).Add("report", LeapDay, Replica.Succeed),
-            app => app.MapTenure("/tenure", page => page.ReadOnly = true).RequireAuthorization());
+            app => app.MapTenure("/tenure", page => page.ReadOnly = true).RequireAuthorization("staff"));
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
         await open.PollAsync("#job-rows td.good", "good");
         (await open.Page.Locator("button:visible").CountAsync()).ShouldBe(0);

@@ -20,7 +20,8 @@ internal sealed class Replica : IAsyncDisposable
             WebApplication.CreateEmptyBuilder(new() { ApplicationName = "Shop", EnvironmentName = environment });
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Services.AddSingleton<ILoggerProvider>(_ => new DashboardLog(this));
-        builder.Services.AddRouting().AddAuthorization().AddAuthentication().AddCookie();
+        builder.Services.AddRouting().AddAuthentication().AddCookie();
+        builder.Services.AddAuthorizationBuilder().AddPolicy("staff", policy => policy.RequireAuthenticatedUser());
         builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.KebabCaseUpper);
         builder.Services.ConfigureAll<LeaderElectionOptions>(options =>

@@ -31,7 +31,7 @@ public sealed class ReplicaTests
 
         await using Replica second = await Replica.StartAsync(
             builder => Join(builder, "outbox"),
-            app => app.MapTenure("/tenure", page => page.KeepErrorMessages = true).RequireAuthorization(),
+            app => app.MapTenure("/tenure", page => page.KeepErrorMessages = true).RequireAuthorization("staff"),
             name: "web-2");
         await ListsAsync(second, "web-1 Running, web-2 Running, worker-1 Running", Secret);
         await ListsAsync(bank, "bank-1 Running");

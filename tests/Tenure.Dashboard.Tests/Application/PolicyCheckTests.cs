@@ -1,0 +1,74 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Tenure.Dashboard.Tests.Application;
+
+/// <summary>Policies with which the page would respond with 500.</summary>
+public sealed class PolicyCheckTests
+{
+    [Theory]
+    [InlineData("Development")]
+    [InlineData("Production")]
+    public async Task A_policy_needs_the_services_for_authorization(string environment) =>
+        (await RefusalAsync(_ => { }, RequireOperator, environment)).ShouldContain("call builder.Services.AddAuthorization()");
+
+    [Fact]
+    public async Task A_named_policy_must_exist() =>
+        (await RefusalAsync(services => services.AddAuthorization(), page => page.RequireAuthorization("operatrs")))
+            .ShouldContain("'operatrs'");
+
+    [Fact]
+    public async Task A_policy_for_users_needs_a_scheme()
+    {
+        (await RefusalAsync(services => services.AddAuthorization(), RequireOperator)).ShouldContain("call AddAuthentication");
+        (await RefusalAsync(AddTwoSchemes, RequireOperator)).ShouldContain("name a scheme");
+    }
+
+    [Fact]
+    public async Task A_policy_that_names_its_scheme_needs_no_default() =>
+        (await StatusAsync(AddTwoSchemes, page => page.RequireAuthorization(staff => staff.AddAuthenticationSchemes("b").RequireRole("x"))))
+            .ShouldBe(HttpStatusCode.Redirect);
+
+    [Fact]
+    public async Task A_policy_that_asks_for_no_user_needs_no_scheme() =>
+        (await StatusAsync(all => all.AddAuthorization(), page => page.RequireAuthorization(policy => policy.RequireAssertion(_ => true))))
+            .ShouldBe(HttpStatusCode.OK);
+
+    [Fact]
+    public async Task An_anonymous_page_needs_no_services() =>
+        (await StatusAsync(_ => { }, page => page.AllowAnonymous())).ShouldBe(HttpStatusCode.OK);
+
+    private static void RequireOperator(IEndpointConventionBuilder page) =>
+        page.RequireAuthorization(policy => policy.RequireRole("operator"));
+
+    private static void AddTwoSchemes(IServiceCollection services)
+    {
+        services.AddAuthorization().AddAuthentication().AddCookie("a").AddCookie("b");
+        services.AddDataProtection().UseEphemeralDataProtectionProvider();
+    }
+
+    private static async Task<string> RefusalAsync(
+        Action<IServiceCollection> add, Action<IEndpointConventionBuilder> protect, string environment = "Production") =>
+        (await Should.ThrowAsync<OptionsValidationException>(() => StatusAsync(add, protect, environment))).Message;
+
+    private static async Task<HttpStatusCode> StatusAsync(
+        Action<IServiceCollection> add, Action<IEndpointConventionBuilder> protect, string environment = "Production")
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = environment });
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        builder.Services.AddRouting().AddJobs("shop").UseInMemory().Add("report", Schedule.Never, Replica.Succeed);
+        add(builder.Services);
+        await using WebApplication app = builder.Build();
+        protect(app.MapTenure());
+        await app.StartAsync();
+
+        using HttpClient http = new(new SocketsHttpHandler { AllowAutoRedirect = false });
+        using HttpResponseMessage response = await http.GetAsync(new Uri($"{app.Urls.Single()}/tenure/api/state"));
+        await app.StopAsync();
+        return response.StatusCode;
+    }
+}
