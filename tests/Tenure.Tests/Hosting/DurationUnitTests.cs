@@ -16,7 +16,6 @@ public sealed class DurationUnitTests
     [InlineData("0.5d", 43_200_000)]
     [InlineData(" 30s ", 30_000)]
     [InlineData("00:00:30", 30_000)]
-    [InlineData("0:30", 1_800_000)]
     public void A_duration_has_units_or_the_form_of_a_clock(string text, int milliseconds) =>
         Read(text).ShouldBe(TimeSpan.FromMilliseconds(milliseconds));
 

@@ -2,59 +2,61 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Tenure.Tests.Hosting;
 
 /// <summary>Durations that look like hours or seconds, and that .NET reads as days or minutes.</summary>
 public sealed class MisleadingDurationTests : IDisposable
 {
-    private const string OfDay = "'24:00:00' means 24 days. For 24 hours, write 1.00:00:00. To keep the days, write 24.00:00:00";
+    private const string OfDay = "means 24 days, so write 1.00:00:00 for 24 hours, or 24.00:00:00 to keep the days.";
 
     private readonly TempFolder _folder = new();
+
+    private IEnumerable<string?> Warnings =>
+        WrittenLedger.Read(_folder["log"]).Where(line => line.Text("event") == "DurationMeansDays").Select(line => line.Text("message"));
 
     public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("Jobs:job:Timeout", "24:00:00", OfDay)]
     [InlineData("Single:Timeout", "24:00:00", OfDay)]
+    [InlineData("Election:LeaseDuration", "24:00:00", OfDay)]
     [InlineData("Bound:TenantRetention", "24:00:00", OfDay)]
-    [InlineData("Bound:TenantRetention", "30", "'30' means 30 days. For seconds, write 00:00:30. To keep the days, write 30.00:00:00")]
-    [InlineData("Jobs:job:Timeout", "23:00:00", null)]
-    [InlineData("Jobs:job:Timeout", "24.00:00:00", null)]
-    [InlineData("Jobs:job:Timeout", "24:00:00:00", null)]
-    [InlineData("Unrelated:Timeout", "24:00:00", null)]
-    public async Task A_duration_that_means_days_gets_one_warning(string key, string text, string? warning)
+    [InlineData("BoundJob:Timeout", "24:00:00", OfDay)]
+    [InlineData("Jobs:job:Timeout", "24:00", "has more than 23 hours, so write 1.00:00:00 for 24 hours.")]
+    [InlineData("Jobs:job:Timeout", "36:30:00", "has more than 23 hours, so write 1.12:30:00 for 36 hours.")]
+    [InlineData("Election:LeaseDuration", "0:30", "means 30 minutes, so write 00:00:30 for 30 seconds, or 00:30:00 to keep the minutes.")]
+    [InlineData("Jobs:job:Timeout", "01:30", "means 90 minutes, so write 00:01:30 for 90 seconds, or 01:30:00 to keep the minutes.")]
+    [InlineData("Bound:SourceInterval", "0:05", "means 5 minutes, so write 00:00:05 for 5 seconds, or 00:05:00 to keep the minutes.")]
+    public async Task A_misleading_duration_is_refused_with_its_key_and_what_to_write(string key, string text, string advice)
     {
-        await StartAndStopAsync(key, text);
+        OptionsValidationException refusal = await Should.ThrowAsync<OptionsValidationException>(() => StartAndStopAsync(key, text));
 
-        WrittenLedger.Read(_folder["log"]).Where(line => line.Text("event") == "DurationMeansDays").Select(line => line.Text("message"))
-            .ShouldBe(warning is null ? [] : [$"Check the setting {key}: {warning}"]);
+        refusal.Failures.ShouldHaveSingleItem().ShouldEndWith($"{key}: '{text}' {advice}");
     }
 
     [Theory]
-    [InlineData("Election:LeaseDuration", "0:30", "30 minutes. For 30 seconds, write 00:00:30. To keep the minutes, write 00:30:00")]
-    [InlineData("Jobs:job:Timeout", "01:30", "90 minutes. For 90 seconds, write 00:01:30. To keep the minutes, write 01:30:00")]
-    [InlineData("Bound:SourceInterval", "0:05", "5 minutes. For 5 seconds, write 00:00:05. To keep the minutes, write 00:05:00")]
-    [InlineData("Election:LeaseDuration", "00:30:00", null)]
-    [InlineData("Election:LeaseDuration", "30m", null)]
-    [InlineData("Jobs:job:Jitter", "0:00", null)]
-    public async Task A_duration_without_seconds_gets_one_warning(string key, string text, string? meaning)
+    [InlineData("Jobs:job:Timeout", "23:00:00")]
+    [InlineData("Jobs:job:Timeout", "24h")]
+    [InlineData("Jobs:job:Timeout", "24.00:00:00")]
+    [InlineData("Jobs:job:Timeout", "24:00:00:00")]
+    [InlineData("Jobs:job:Jitter", "0:00")]
+    [InlineData("Election:LeaseDuration", "00:30:00")]
+    [InlineData("Unrelated:Timeout", "24:00:00")]
+    public async Task A_clear_or_unrelated_duration_is_accepted(string key, string text)
     {
         await StartAndStopAsync(key, text);
 
-        WrittenLedger.Read(_folder["log"]).Where(line => line.Text("event") == "DurationMeansMinutes").Select(line => line.Text("message"))
-            .ShouldBe(meaning is null ? [] : [$"Check the setting {key}: '{text}' means {meaning}"]);
+        Warnings.ShouldBeEmpty();
     }
 
-    [Theory]
-    [InlineData("48:00:00", "Jobs:job:Timeout: '48:00:00' means 48 days. For 48 hours, write 2.00:00:00.")]
-    [InlineData("24:00", "For 24 hours, write 1.00:00:00.")]
-    [InlineData("36:30:00", "For 36 hours, write 1.12:30:00.")]
-    public async Task A_refusal_says_how_to_write_the_hours(string text, string advice)
+    [Fact]
+    public async Task A_number_that_the_application_has_read_as_days_gets_one_warning()
     {
-        Exception refusal = await Should.ThrowAsync<Exception>(() => StartAndStopAsync("Jobs:job:Timeout", text));
+        await StartAndStopAsync("Bound:TenantRetention", "30");
 
-        refusal.Message.ShouldContain(advice);
+        Warnings.ShouldBe(["Check the setting Bound:TenantRetention: '30' means days. For a shorter time, write it as hh:mm:ss"]);
     }
 
     private async Task StartAndStopAsync(string key, string text)
@@ -66,7 +68,8 @@ public sealed class MisleadingDurationTests : IDisposable
         builder.Services.AddLeaderElection("single").UseInMemory().Configure(settings.GetSection("Election"))
             .RunOnSchedule(settings.GetSection("Single"), (_, _, _, _) => Task.CompletedTask);
         builder.Services.AddJobs("set", set => settings.Bind("Bound", set)).UseInMemory()
-            .Add("job", "@never", (_, _, _, _) => Task.CompletedTask).ConfigureJobs(settings.GetSection("Jobs"));
+            .Add("job", "@never", (_, _, _, _) => Task.CompletedTask, job => settings.Bind("BoundJob", job))
+            .ConfigureJobs(settings.GetSection("Jobs"));
         using IHost host = builder.Build();
         await host.StartAsync();
         await host.StopAsync();

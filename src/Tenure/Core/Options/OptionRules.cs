@@ -14,8 +14,7 @@ internal static class OptionRules
 
     /// <summary>One sentence for each broken rule: first those of the rows, then those across options.</summary>
     public static IEnumerable<string> Problems(this IOptionTable options) =>
-        options.Settings.SelectMany(row => row.Problems(), (row, problem) => Explain(options, row, problem))
-            .Concat(options.ProblemsAcrossOptions());
+        options.Settings.SelectMany(row => row.Problems()).Concat(options.ProblemsAcrossOptions());
 
     /// <summary>Validates options that belong to no single election, and returns them.</summary>
     /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
@@ -55,7 +54,4 @@ internal static class OptionRules
 
     /// <summary>Whether a name is valid Unicode. With unpaired surrogates, two names would have the same bytes.</summary>
     public static bool IsUnicode(string name) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(name)) == name;
-
-    private static string Explain(IOptionTable options, Setting row, string problem) =>
-        DurationText.Of(options, row) is { IsMisleading: true } text ? $"{problem} {text.Path}: {text.Meaning}" : problem;
 }

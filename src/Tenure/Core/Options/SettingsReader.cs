@@ -24,10 +24,8 @@ internal static class SettingsReader
             Setting? row = rows.FirstOrDefault(known => known.Key.Equals(section.Key, StringComparison.OrdinalIgnoreCase));
             if (row is null) return $"{section.Path} is not an option of {options.Title}; there are {KeysOf(options)}.";
             if (!section.Exists()) return null; // Null: the option is not set.
-            DurationText? duration = row is Setting<TimeSpan?> && section.Value is { } text ? new(section.Path, text) : null;
-            if (!row.TryRead(section)) return $"{options.ProblemOfValue(section, row)} {duration?.AdviceForHours}".TrimEnd();
-            duration?.Remember(options, row);
-            return null;
+            if (row is Setting<TimeSpan?> && new DurationText(section.Path, section.Value ?? "").Ambiguity is { } problem) return problem;
+            return row.TryRead(section) ? null : options.ProblemOfValue(section, row);
         }
     }
 

@@ -5,35 +5,32 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure;
 
-/// <summary>Warns once of each misleading <see cref="DurationText"/> that has become the value of an option.</summary>
+/// <summary>
+/// Finds the misleading durations that the application has read with the framework's binder. That leaves no trace, so they are
+/// recognized in the host's configuration by their key and their value.
+/// </summary>
 internal sealed partial class DurationWarnings(IServiceProvider services)
 {
     private readonly ConcurrentDictionary<DurationText, bool> _logged = [];
 
-    /// <summary>The application may have read the options with the framework's binder. Then only the key and the value match.</summary>
     private DurationText[] OfHost => field ??=
     [
         .. (services.GetService<IConfiguration>()?.AsEnumerable() ?? [])
-            .Select(entry => new DurationText(entry.Key, entry.Value ?? "")).Where(text => text.IsMisleading),
+            .Select(entry => new DurationText(entry.Key, entry.Value ?? "")).Where(text => text.IsNumberOfDays || text.Ambiguity != null),
     ];
 
+    /// <exception cref="BrokenOptionsException">An option has the value of a text such as 24:00:00 or 0:30.</exception>
     public void Check(IOptionTable options)
     {
-        foreach (Setting row in options.Settings.Where(row => row is Setting<TimeSpan?> { Value.TotalMinutes: >= 1 }))
+        IEnumerable<Setting> rows = options.Settings.Where(row => row is Setting<TimeSpan?> { Value.TotalMinutes: >= 1 });
+        foreach (DurationText text in rows.SelectMany(row => OfHost.Where(each => each.Matches(row))))
         {
-            IEnumerable<DurationText> texts = DurationText.Of(options, row) is { } read ? [read] : OfHost.Where(text => text.Matches(row));
-            foreach (DurationText text in texts.Where(text => text.IsMisleading && _logged.TryAdd(text, true)))
-            {
-                ILogger logger = services.GetRequiredService<ILogger<LeaderElection>>();
-                if (text.MeansDays) DurationMeansDays(logger, text.Path, text.Meaning, text.Value!.Value);
-                else DurationMeansMinutes(logger, text.Path, text.Meaning, text.Value!.Value);
-            }
+            if (text.Ambiguity is { } problem) throw new BrokenOptionsException(election: null, options.GetType(), [problem]);
+            // A number cannot be refused, because the application may have passed it to TimeSpan.FromDays.
+            if (_logged.TryAdd(text, true)) DurationMeansDays(services.GetRequiredService<ILogger<LeaderElection>>(), text.Path, text.Text);
         }
     }
 
-    [LoggerMessage(592, LogLevel.Warning, "Check the setting {Key}: {Meaning} To keep the days, write {Value}")]
-    private static partial void DurationMeansDays(ILogger logger, string key, string meaning, TimeSpan value);
-
-    [LoggerMessage(593, LogLevel.Warning, "Check the setting {Key}: {Meaning} To keep the minutes, write {Value}")]
-    private static partial void DurationMeansMinutes(ILogger logger, string key, string meaning, TimeSpan value);
+    [LoggerMessage(592, LogLevel.Warning, "Check the setting {Key}: '{Value}' means days. For a shorter time, write it as hh:mm:ss")]
+    private static partial void DurationMeansDays(ILogger logger, string key, string value);
 }

@@ -100,8 +100,8 @@ internal static class OptionsRegistration
         where TOptions : class, IOptionTable =>
         new(election, (name, options) =>
         {
-            BrokenOptionsException.ThrowIfAny(name, options, options.Problems().Concat(problemsInHost(name, options)));
             provider.GetRequiredService<DurationWarnings>().Check(options);
+            BrokenOptionsException.ThrowIfAny(name, options, options.Problems().Concat(problemsInHost(name, options)));
         });
 
     private static IEnumerable<string> ProblemsOfElection(IServiceProvider provider, string name, IServiceOptions service)
