@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using Quartz;
 
 namespace Tenure.EntityFrameworkCore.Tests.HostedServices;
@@ -103,14 +104,12 @@ public sealed class RestartTests
     }
 
     [Fact]
-    public async Task Quartzs_hosted_service_is_named_at_startup_and_fails_its_second_leadership()
+    public async Task Quartzs_hosted_service_is_refused()
     {
         await using TracedHost host = new();
+        host.Run<QuartzHostedService>(all => AddQuartz(all).AddQuartzHostedService());
 
-        await LeadTwiceAsync(host.Run<QuartzHostedService>(all => AddQuartz(all).AddQuartzHostedService()));
-
-        host.Warnings.ShouldContain(554);
-        await BecomesDegradedAsync(host, "the work failed");
+        (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldMatch("QuartzHostedService .* Standby");
     }
 
     [Fact]

@@ -14,8 +14,13 @@ internal sealed class HostedServiceCheck(HostedElection hosted, HostedServiceSou
     /// <summary>Returns why the host must not start, or null. What is only likely to be wrong is logged.</summary>
     public string? FindProblem(Func<HostedElection, string?> checkConstructor)
     {
+        if (IsQuartz(source.Type))
+        {
+            return $"{Name} shuts its scheduler down for good, so remove it and AddQuartzHostedService, and either turn its jobs into "
+                + "AddJob, or call the scheduler's Start and Standby in leader work as in docs/library/hosted-services.md.";
+        }
+
         if ((FindInHost() ?? FindInOtherWorks()) is { } problem) return problem;
-        if (IsQuartz(source.Type)) hosted.Logger.SchedulerCannotRestart(hosted.Name, Name);
 
         // A wrapper may create its service only when it starts.
         hosted.Services.GetRequiredService<StartupGate>().AddCheck(() =>

@@ -22,9 +22,4 @@ internal static partial class HostedServiceLogMessages
         "Election '{Election}' runs a further {Service}, because an earlier RunWhileLeader in '{Other}' has taken all registrations "
         + "of that class. Remove one of the calls, or put each registration directly before its RunWhileLeader")]
     public static partial void ServiceRunsTwice(this ILogger logger, string election, string service, string other);
-
-    [LoggerMessage(554, LogLevel.Warning,
-        "Election '{Election}': {Service} shuts its scheduler down for good, so this replica can lead only once. In its place, run "
-        + "a work that calls the scheduler's Start and Standby: see docs/library/hosted-services.md")]
-    public static partial void SchedulerCannotRestart(this ILogger logger, string election, string service);
 }
