@@ -47,15 +47,24 @@ public sealed class OtherConnectionTests
     }
 
     [Fact]
-    public async Task One_word_stays_the_name_of_a_Redis_host_and_the_log_says_so()
+    public async Task A_Redis_host_with_the_name_of_a_connection_to_another_server_is_refused()
     {
         await using TestHost host = new(("cache", Elsewhere));
+        host.Election.UseRedis("cache");
+        var options = host.Services.GetRequiredService<IOptionsMonitor<RedisElectionOptions>>();
+
+        Should.Throw<OptionsValidationException>(() => options.Get(host.Election.Name)).Message.ShouldContain("ConnectionName = \"cache\"");
+    }
+
+    [Fact]
+    public async Task A_Redis_host_may_have_the_name_of_its_own_connection()
+    {
+        await using TestHost host = new(("cache", "cache:6379,abortConnect=false"));
         host.Election.UseRedis("cache");
 
         RedisElectionOptions redis = host.Services.GetRequiredService<IOptionsMonitor<RedisElectionOptions>>().Get(host.Election.Name);
 
         redis.ConnectionString.ShouldBe("cache");
-        host.Log.Lines.ShouldContain(line => line.Event.Id == 445 && line.Text.Contains("ConnectionName", StringComparison.Ordinal));
     }
 
     [SkippableTheory]
