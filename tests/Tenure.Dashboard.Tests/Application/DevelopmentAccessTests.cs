@@ -76,7 +76,8 @@ public sealed class DevelopmentAccessTests
             await StartAsync(TrustAllProxies, builder => builder.WebHost.ConfigureKestrel(server => server.ListenUnixSocket(folder["s"])));
         using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         await socket.ConnectAsync(new UnixDomainSocketEndPoint(folder["s"]));
-        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, _) => new(new NetworkStream(socket)) });
+        using SocketsHttpHandler handler = new() { UseProxy = false, ConnectCallback = (_, _) => new(new NetworkStream(socket)) };
+        using HttpClient http = new(handler);
         if (claimsLoopback) http.DefaultRequestHeaders.Add("X-Forwarded-For", "127.0.0.1");
 
         using HttpResponseMessage page = await http.GetAsync(new Uri("http://localhost/shop/tenure"));
