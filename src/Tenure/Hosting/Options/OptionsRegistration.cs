@@ -36,7 +36,7 @@ internal static class OptionsRegistration
         where TOptions : class
     {
         services.TryAddSingleton(provider => new ApplicationOptionsFactories(services, provider));
-        services.TryAddSingleton(provider => new DurationWarnings(provider));
+        services.TryAddSingleton(provider => new BoundDurations(provider));
         // By its type, because the container reports a circular dependency only among constructors. Otherwise it hangs.
         services.TryAddSingleton<IOptionsFactory<TOptions>, IndexedOptionsFactory<TOptions>>();
         return services.AddOptions<TOptions>(name);
@@ -100,7 +100,7 @@ internal static class OptionsRegistration
         where TOptions : class, IOptionTable =>
         new(election, (name, options) =>
         {
-            provider.GetRequiredService<DurationWarnings>().Check(options);
+            provider.GetRequiredService<BoundDurations>().Check(options);
             BrokenOptionsException.ThrowIfAny(name, options, options.Problems().Concat(problemsInHost(name, options)));
         });
 

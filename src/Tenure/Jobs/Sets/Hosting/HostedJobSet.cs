@@ -95,7 +95,7 @@ internal sealed class HostedJobSet
 
     private JobDefinition Define(JobRegistration job, ScheduleOptions options)
     {
-        _hosted.Services.GetRequiredService<DurationWarnings>().Check(options);
+        _hosted.Services.GetRequiredService<BoundDurations>().Check(options);
         return new(job.Name, options, options.Enabled ? options.ToPlan(_hosted.Election.Options) : null, job.Work);
     }
 

@@ -9,7 +9,7 @@ namespace Tenure;
 /// Finds the misleading durations that the application has read with the framework's binder. That leaves no trace, so they are
 /// recognized in the host's configuration by their key and their value.
 /// </summary>
-internal sealed partial class DurationWarnings(IServiceProvider services)
+internal sealed partial class BoundDurations(IServiceProvider services)
 {
     private readonly ConcurrentDictionary<DurationText, bool> _logged = [];
 
