@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Diagnostics;
 using Dapper;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -53,8 +52,6 @@ public sealed class AddTenurePageTests : IDisposable
     public async Task The_first_example_seeds_too()
     {
         WebApplicationBuilder builder = _builder;
-        builder.Services.AddAuthentication().AddCookie();
-        builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.AddAuthorizationBuilder().AddPolicy("operators", policy => policy.RequireRole("operator"));
         builder.Services.AddTenure<ShopContext>("shop")
             .MigrateAtStartup()

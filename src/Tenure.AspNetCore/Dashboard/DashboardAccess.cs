@@ -68,7 +68,14 @@ internal sealed class DashboardAccess(IServiceProvider services, string pattern,
     {
         EndpointMetadataCollection metadata = page.Endpoints[0].Metadata;
         if (!_isDevelopment && !HasChoice(metadata)) throw Broken(Refusal);
-        if (PolicyCheck.FindProblem(metadata, services) is { } problem) throw Broken($"MapTenure(\"{pattern}\") {problem}");
+
+        // By this service, WebApplication decides whether it adds the middleware for authorization.
+        bool lacksServices = services.GetService<IServiceProviderIsService>()?.IsService(typeof(IAuthorizationHandlerProvider)) == false;
+        if (lacksServices && metadata.GetMetadata<IAuthorizeData>() is not null)
+        {
+            throw Broken($"MapTenure(\"{pattern}\") requires authorization, so call builder.Services.AddAuthorization(), and "
+                + "AddAuthentication with your service's login.");
+        }
 
         BrokenOptionsException Broken(string message) => new(pattern, typeof(TenureDashboardOptions), [message]);
     }

@@ -1,37 +1,19 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
 namespace Tenure.Dashboard.Tests.Application;
 
-/// <summary>Policies with which the page would respond with 500.</summary>
-public sealed class PolicyCheckTests
+/// <summary>The services that the page's policy needs.</summary>
+public sealed class PolicyServicesTests
 {
     [Theory]
     [InlineData("Development")]
     [InlineData("Production")]
     public async Task A_policy_needs_the_services_for_authorization(string environment) =>
         (await RefusalAsync(_ => { }, RequireOperator, environment)).ShouldContain("call builder.Services.AddAuthorization()");
-
-    [Fact]
-    public async Task A_named_policy_must_exist() =>
-        (await RefusalAsync(services => services.AddAuthorization(), page => page.RequireAuthorization("operatrs")))
-            .ShouldContain("'operatrs'");
-
-    [Fact]
-    public async Task A_policy_for_users_needs_a_scheme()
-    {
-        (await RefusalAsync(services => services.AddAuthorization(), RequireOperator)).ShouldContain("call AddAuthentication");
-        (await RefusalAsync(AddTwoSchemes, RequireOperator)).ShouldContain("name a scheme");
-    }
-
-    [Fact]
-    public async Task A_policy_that_names_its_scheme_needs_no_default() =>
-        (await StatusAsync(AddTwoSchemes, page => page.RequireAuthorization(staff => staff.AddAuthenticationSchemes("b").RequireRole("x"))))
-            .ShouldBe(HttpStatusCode.Redirect);
 
     [Fact]
     public async Task A_policy_that_asks_for_no_user_needs_no_scheme() =>
@@ -45,14 +27,8 @@ public sealed class PolicyCheckTests
     private static void RequireOperator(IEndpointConventionBuilder page) =>
         page.RequireAuthorization(policy => policy.RequireRole("operator"));
 
-    private static void AddTwoSchemes(IServiceCollection services)
-    {
-        services.AddAuthorization().AddAuthentication().AddCookie("a").AddCookie("b");
-        services.AddDataProtection().UseEphemeralDataProtectionProvider();
-    }
-
     private static async Task<string> RefusalAsync(
-        Action<IServiceCollection> add, Action<IEndpointConventionBuilder> protect, string environment = "Production") =>
+        Action<IServiceCollection> add, Action<IEndpointConventionBuilder> protect, string environment) =>
         (await Should.ThrowAsync<OptionsValidationException>(() => StatusAsync(add, protect, environment))).Message;
 
     private static async Task<HttpStatusCode> StatusAsync(
