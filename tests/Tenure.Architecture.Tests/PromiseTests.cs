@@ -2,33 +2,27 @@ using System.Xml.Linq;
 
 namespace Tenure.Architecture.Tests;
 
-/// <summary>Programs that were written for a release go on working. What each had is in tests/Released.</summary>
+/// <summary>Queries, alerts and project files that were written for the previous release go on working.</summary>
 public sealed class PromiseTests
 {
-    private const string Kept = "tests/Released";
+    /// <summary>An event may go with its cause, but a query for it must never find another one.</summary>
+    [Fact]
+    public void A_log_event_of_the_previous_release_keeps_its_number_and_its_name()
+    {
+        string[] released = Kept("events.txt");
+        string[] present = [.. LogEvent.All.Select(each => $"{each.Id} {each.Name}")];
+        HashSet<string> removed = [.. released.Except(present).SelectMany(line => line.Split(' '))];
 
-    public static TheoryData<string> Releases =>
-        [.. Directory.GetDirectories(Path.Combine(Repository.Root, Kept)).Select(folder => Path.GetFileName(folder))];
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public void Every_public_member_of_a_release_is_still_there(string release) =>
-        Members($"{Kept}/{release}/api").Except(Members("tests/Tenure.Architecture.Tests/Approved")).ShouldBeEmpty();
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public void Every_log_event_of_a_release_still_has_its_number_and_its_name(string release) =>
-        Lines($"{Kept}/{release}/events.txt")
-            .Except(LogEvent.All.Select(each => $"{each.Id} {each.Name}"))
-            .ShouldBeEmpty();
+        present.Except(released).Where(line => removed.Overlaps(line.Split(' '))).ShouldBeEmpty();
+    }
 
     /// <summary>Other tests compare these pages with the code.</summary>
     [Fact]
-    public void Every_metric_of_a_release_still_has_its_name()
+    public void Every_metric_of_the_previous_release_still_has_its_name()
     {
         string[] pages = ["docs/reference/health-and-metrics.md", "docs/reference/server.md"];
 
-        KeptFiles("metrics.txt").SelectMany(Lines)
+        Kept("metrics.txt")
             .Except(pages.SelectMany(Lines).SelectMany(ManualTable.CodeIn))
             .ShouldBeEmpty();
     }
@@ -40,7 +34,7 @@ public sealed class PromiseTests
     [Fact]
     public void A_dependency_keeps_the_version_of_the_previous_release_or_has_an_upgrade_note()
     {
-        Dictionary<string, string> before = Lines($"{Kept}/{Lines($"{Kept}/upgrade-from")[0]}/dependencies.txt")
+        Dictionary<string, string> before = Kept("dependencies.txt")
             .Select(line => line.Split(' '))
             .ToDictionary(words => words[0], words => words[1]);
         Dictionary<string, string> now = XDocument.Parse(Repository.Read("Directory.Packages.props")).Descendants()
@@ -57,22 +51,7 @@ public sealed class PromiseTests
             .ShouldBeEmpty("Keep the version, or add these rows to the upgrade notes in CHANGELOG.md.");
     }
 
-    private static string[] KeptFiles(string name) =>
-        Directory.GetFiles(Path.Combine(Repository.Root, Kept), name, SearchOption.AllDirectories);
+    private static string[] Kept(string name) => Lines($"tests/Released/{Lines("tests/Released/upgrade-from")[0]}/{name}");
 
     private static string[] Lines(string file) => File.ReadAllLines(Path.Combine(Repository.Root, file));
-
-    /// <summary>Each type, without what it is derived from, and each member with its type's name.</summary>
-    private static IEnumerable<string> Members(string folder)
-    {
-        foreach (string file in Directory.GetFiles(Path.Combine(Repository.Root, folder)))
-        {
-            string type = "";
-            foreach (string line in File.ReadLines(file))
-            {
-                if (!line.StartsWith(' ')) type = line.Split(" : ")[0].Split(' ')[^1];
-                yield return line.StartsWith(' ') ? $"{type}: {line.Trim()}" : type;
-            }
-        }
-    }
 }

@@ -1,19 +1,19 @@
 #!/bin/sh
-# keep-release.sh COMMIT: makes tests/Released/COMMIT, which holds what users of that commit have on their disks, what must be found in it by every later version, and
-# what the commit promised. Run it once for each release, and put its commit into tests/Released/upgrade-from.
-# Run ./test all first, which builds the tests and installs their servers. It also needs pg_virtualenv (postgresql-common) and sqlite3, and the
-# ports 20941 to 20948 of 127.0.0.1.
+# keep-release.sh [PART...]: fills tests/Released/COMMIT for the commit in tests/Released/upgrade-from. It holds what users of
+# that commit have on their disks, what every later version must find in it, and what the commit promised. The parts are
+# listed in the last lines; by default it makes all.
+# It runs the tests that ./test all has built, with their servers. It also needs pg_virtualenv (postgresql-common) and sqlite3,
+# and the ports 20941 to 20948 of 127.0.0.1.
 set -eu
 
-[ $# -eq 1 ] || { echo "Usage: keep-release.sh COMMIT" >&2 && exit 2; }
-[ -n "${PG_CLUSTER_CONF_ROOT:-}" ] || exec pg_virtualenv -t "$0" "$1"
+[ -n "${PG_CLUSTER_CONF_ROOT:-}" ] || exec pg_virtualenv -t "$0" "$@"
 root=$(readlink -f -- "$(dirname -- "$(readlink -f -- "$0")")/../..")
-"$root/tools/release/get-release.sh" "$1" "$root/artifacts/releases"
-kept=$root/tests/Released/$1
-mkdir "$kept"
+release=$(cat "$root/tests/Released/upgrade-from")
+"$root/tools/release/build-previous.sh"
+kept=$root/tests/Released/$release
+mkdir -p "$kept"
 cd "$kept"
 tenure() { dotnet "$root/artifacts/releases/$release/tenure.dll" "$@"; }
-release=$1
 database="Host=$PGHOST;Port=$PGPORT;Username=$PGUSER;Password=$PGPASSWORD;Database=postgres"
 initial=n0=http://127.0.0.1:20941,n1=http://127.0.0.1:20943,n2=http://127.0.0.1:20945
 export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=http://127.0.0.1:20942,http://127.0.0.1:20944,http://127.0.0.1:20946
@@ -132,15 +132,21 @@ stores() {
     done
 }
 
-# The database of a running service with startup steps, a job set, a group of names and guarded tables, and the JSON of its page.
-service() {
-    mkdir service
+# databases FOLDER TESTS: lets a class of the tests of hosting fill and export each kind of database.
+databases() {
+    mkdir "$1"
     # One process for each, because a beacon keeps its port until its process ends.
     for kind in postgres mysql sqlite; do
         TENURE_KEEP=$release dotnet test "$root/artifacts/bin/Tenure.Hosting.Tests/release/Tenure.Hosting.Tests.dll" \
-            --filter "StoredServiceTests&DisplayName~$kind"
+            --filter "$2&DisplayName~$kind"
     done
 }
+
+# The database of a running service with startup steps, a job set, a group of names and guarded tables, and the JSON of its page.
+service() { databases service StoredServiceTests; }
+
+# What AddTenure stores: jobs with failed and skipped ticks, a pause, steps, leader work and tenants.
+application() { databases application StoredApplicationTests; }
 
 # flags COMMAND...: all flags of a command and of those below it, as its help lists them.
 flags() {
@@ -174,17 +180,26 @@ dependencies() {
         sed -n 's/.*Include="\([^"]*\)".*Lowest="\([^"]*\)".*/\1 \2/p'
 }
 
-members
-users
-checkpoints
-files
-table
-fences
-flags | sed 's/^ //' | sort -u >flags.txt
-events >events.txt
-metrics >metrics.txt
-dependencies >dependencies.txt
-mkdir api
-git -C "$root" archive "$release" tests/Tenure.Architecture.Tests/Approved | tar -x --strip-components 3 -C api
-stores
-service
+# The C# and JSON examples of the README, and of the pages that the manual lists before those of the command.
+examples() {
+    pages=$(git -C "$root" show "$release:docs/README.md" | sed '/^## The command/,$d' |
+        grep -oE '(start|library|fences|backends)/[A-Za-z-]+\.md' | LC_ALL=C sort -u | sed 's|^|docs/|')
+    for page in README.md $pages; do
+        git -C "$root" show "$release:$page" | awk -v page="$page" '
+            /^```(csharp|json)$/ { inside = 1; print "## " page " " ++count; next }
+            /^```/ { inside = 0 }
+            inside'
+    done
+}
+
+promises() {
+    flags | sed 's/^ //' | sort -u >flags.txt
+    events >events.txt
+    metrics >metrics.txt
+    dependencies >dependencies.txt
+    examples >examples.txt
+}
+
+# The part `stores` needs the program that `fences` builds.
+[ $# -gt 0 ] || set -- members users checkpoints files table fences stores service application promises
+for part in "$@"; do "$part"; done

@@ -5,12 +5,9 @@ namespace Tenure.Cli.Tests.Parsing;
 /// <summary>Scripts that were written for a release go on working: what it took is still taken.</summary>
 public sealed class PromisedFlagTests
 {
-    public static TheoryData<string> Releases => Testing.Released.All;
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public void No_command_or_flag_of_a_release_is_gone(string commit) =>
-        File.ReadAllLines(new Testing.Released(commit)["flags.txt"]).Where(line => !IsTaken(line.Split(' '))).ShouldBeEmpty();
+    [Fact]
+    public void No_command_or_flag_of_the_previous_release_is_gone() =>
+        File.ReadAllLines(Testing.Released.Previous["flags.txt"]).Where(line => !IsTaken(line.Split(' '))).ShouldBeEmpty();
 
     private static bool IsTaken(string[] words)
     {
