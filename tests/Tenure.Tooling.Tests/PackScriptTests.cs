@@ -40,10 +40,8 @@ public sealed class PackScriptTests
         tree.Calls.Skip(2).Select(call => Words(call)[2]).ShouldBe(["src/Tenure.Cli", "src/Tenure.Cli", "src/Tenure.Cli"]);
     }
 
-    [Theory]
-    [InlineData("artifacts/bin/Tenure/release/Tenure.dll")]
-    [InlineData("artifacts/releases/abc1234/Tenure.dll")]
-    public async Task It_packs_again_only_after_an_assembly_was_compiled_again(string assembly)
+    [Fact]
+    public async Task It_packs_again_only_after_an_assembly_was_compiled_again()
     {
         using ScriptTree tree = new();
         tree.Write("src/Tenure/Tenure.csproj", "");
@@ -51,6 +49,7 @@ public sealed class PackScriptTests
         await tree.RunAsync("pack", "--no-build");
         tree.Calls.Length.ShouldBe(3);
 
+        string assembly = "artifacts/bin/Tenure/release/Tenure.dll";
         tree.Write(assembly, "");
         File.SetLastWriteTime(tree[assembly], DateTime.Now.AddMinutes(1));
         await tree.RunAsync("pack", "--no-build");

@@ -24,7 +24,7 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' INT TERM
 git -C "$root" archive "$commit" | tar -x -C "$work"
 cd "$work"
-# The command, and the packages that it does not contain: `./pack` compares their public API too.
+# The command, and the packages that it does not contain.
 projects=$(grep -l Package.props src/*/*.csproj)
 # shellcheck disable=SC2086 # The list is meant to be split.
 echo "<Solution>$(printf '<Project Path="%s" />' $projects)</Solution>" >Release.slnx

@@ -1,0 +1,54 @@
+using Quartz;
+
+namespace Tenure.Examples.Tests;
+
+public sealed class QuartzTests : ExampleHost
+{
+    [Fact]
+    public async Task A_job_of_Quartz_becomes_one_of_Tenure()
+    {
+        AddShopContext();
+        builder.Services.AddTenure<ShopContext>("shop")
+            .AddJob<ProcessOutbox>("outbox", "@every 10s", (job, token) => job.Execute(token));
+        await StartAsync();
+
+        await RunAsync("outbox");
+    }
+
+    [Fact]
+    public async Task A_scheduler_runs_on_the_leader()
+    {
+        AddShopContext();
+        builder.Services.AddQuartz(quartz => quartz.ScheduleJob<Reports>(trigger => trigger.StartNow()));
+        builder.Services.AddQuartzHostedService(options => options.AutoStart = false);
+        builder.Services.AddTenure<ShopContext>("shop").RunWhileLeader<ISchedulerFactory>("quartz", async (factory, token) =>
+        {
+            IScheduler scheduler = await factory.GetScheduler(token);
+            try
+            {
+                // The scheduler's threads outlive this leadership, so they must not inherit it.
+                Task started;
+                using (ExecutionContext.SuppressFlow()) started = Task.Run(async () => await scheduler.Start(), token);
+                await started;
+                await Task.Delay(Timeout.Infinite, token);
+            }
+            finally
+            {
+                await scheduler.Standby(CancellationToken.None);
+            }
+        });
+        await StartAsync();
+
+        await Outside.GetsAsync("report");
+    }
+
+    private sealed class ProcessOutbox(ShopContext db)
+    {
+        public Task Execute(CancellationToken token) => db.Outbox.ExecuteDeleteAsync(token);
+    }
+
+    private sealed class Reports(Outside outside) : IJob
+    {
+        public ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken) => new(outside.CallAsync("report"));
+    }
+}
