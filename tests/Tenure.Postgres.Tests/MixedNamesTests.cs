@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Tenure.Postgres.Tests;
 
-/// <summary>Members of a release and of this version share a group of names.</summary>
+/// <summary>Members of the previous release and of this version share a group of names.</summary>
 [Trait("Category", "All")]
 public sealed class MixedNamesTests : IAsyncLifetime
 {
@@ -24,19 +24,18 @@ public sealed class MixedNamesTests : IAsyncLifetime
 
     private GroupSnapshot Group => _hosts["new"].Services.GetRequiredService<PartitionGroup>().Current!;
 
-    [SkippableTheory]
-    [MemberData(nameof(Released.PreviousAnd535), MemberType = typeof(Released))]
+    [SkippableFact]
     [Trait("Category", "Liveness")]
     [Trait("Category", "Long")]
-    public async Task An_upgrade_and_a_rollback_with_a_stuck_name_run_no_name_twice_and_stop_writing(string commit)
+    public async Task An_upgrade_and_a_rollback_with_a_stuck_name_run_no_name_twice_and_stop_writing()
     {
-        Type released = new Released(commit).Load(typeof(Member));
+        Type released = Released.Previous.Load(typeof(NamesMember));
         _server = await PostgresServer.StartAsync();
         await StartAsync("old", released);
         await RunOnAsync("old");
         _hosts["old"].Services.GetService<PartitionGroup>().ShouldBeNull("its types are those of the release");
 
-        await StartAsync("new", typeof(Member));
+        await StartAsync("new", typeof(NamesMember));
         await RunOnAsync("old", "new");
         await StopWithStuckNameAsync("old", successor: "new");
 
@@ -47,16 +46,14 @@ public sealed class MixedNamesTests : IAsyncLifetime
         _violations.ShouldBeEmpty();
     }
 
-    /// <summary>Version 0.1.535 cannot read a hold, so it must not get the partition of a held name.</summary>
-    [SkippableTheory]
-    [MemberData(nameof(Released.PreviousAnd535), MemberType = typeof(Released))]
+    [SkippableFact]
     [Trait("Category", "Liveness")]
-    public async Task A_member_of_the_release_that_joins_later_does_not_start_a_held_name(string commit)
+    public async Task A_member_of_the_release_that_joins_later_does_not_start_a_held_name()
     {
-        Type released = new Released(commit).Load(typeof(Member));
+        Type released = Released.Previous.Load(typeof(NamesMember));
         _server = await PostgresServer.StartAsync();
-        await StartAsync("stuck", typeof(Member));
-        await StartAsync("new", typeof(Member));
+        await StartAsync("stuck", typeof(NamesMember));
+        await StartAsync("new", typeof(NamesMember));
         await RunOnAsync("stuck", "new");
         string stuck = await MakeNameStuckAsync("stuck");
         Task first = _hosts["stuck"].StopAsync();
@@ -87,7 +84,7 @@ public sealed class MixedNamesTests : IAsyncLifetime
     private Task StartAsync(string member, Type version)
     {
         Func<string, long, CancellationToken, Task> work = (name, token, lost) => RunAsync(member, name, token, lost);
-        MethodInfo build = version.GetMethod(nameof(Member.Build))!;
+        MethodInfo build = version.GetMethod(nameof(NamesMember.Build))!;
         _hosts[member] = (IHost)build.Invoke(null, [member, _server!.ConnectionString, _names, work])!;
         return _hosts[member].StartAsync();
     }
@@ -149,31 +146,5 @@ public sealed class MixedNamesTests : IAsyncLifetime
             last = versions;
             return unchanged.Elapsed > QuietTime;
         });
-    }
-
-    /// <summary>The application. Its signature has no type of Tenure, because each version has its own.</summary>
-    private static class Member
-    {
-        public static IHost Build(
-            string member, string database, IEnumerable<string> names, Func<string, long, CancellationToken, Task> work)
-        {
-            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-            builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = Eventually.ProcessDeadline);
-            LeaderElectionBuilder election = builder.Services.AddLeaderElection("billing", options =>
-            {
-                options.CandidateId = member;
-                options.LeaseDuration = TimeSpan.FromSeconds(30);
-                options.DrainTimeout = Eventually.ProcessDeadline;
-            });
-            election.UsePostgres(database).RunForEachName(
-                (_, _) => Task.FromResult(names),
-                (_, partition, leadership, lost) => work(partition.Name, leadership.Token.Number, lost),
-                group =>
-                {
-                    group.SettleTime = TimeSpan.Zero;
-                    group.NamesInterval = TimeSpan.FromMilliseconds(200);
-                });
-            return builder.Build();
-        }
     }
 }

@@ -17,7 +17,7 @@ public sealed record Released(string Commit)
     /// <summary>Version 0.1.535, which knows no aliases, holds or other kinds. Only the long run builds it.</summary>
     public static Released Version535 { get; } = new("10949f9");
 
-    /// <summary>Version 0.1.878, which signs no request, and whose backups name no end of a log. Only the long run builds it.</summary>
+    /// <summary>Version 0.1.878, whose backups name no end of a log.</summary>
     public static Released Version878 { get; } = new("8227fb2");
 
     /// <summary>The commit whose data tools/release/keep-release.sh is keeping; null in a run of the tests.</summary>
@@ -69,18 +69,28 @@ public sealed record Released(string Commit)
         return into[name];
     }
 
-    /// <summary>Loads a type of the tests again, so that it uses the libraries of this release.</summary>
-    public Type Load(Type type) => new Libraries(Path.GetDirectoryName(Command)!)
-        .LoadFromAssemblyPath(type.Assembly.Location)
-        .GetType(type.FullName!)!;
+    /// <summary>
+    /// Returns the type of the same name in tests/Tenure.PreviousRelease, which is compiled against this release and runs on
+    /// its libraries.
+    /// </summary>
+    public Type Load(Type type)
+    {
+        Commit.ShouldBe(Previous.Commit, "only the previous release has programs");
+        Libraries libraries = new(Path.GetDirectoryName(Command)!);
+        string programs = Path.Combine(SourceTree.Root, "artifacts", "releases", $"{Commit}.programs", "Tenure.PreviousRelease.dll");
+        Installed.Require(File.Exists(programs), $"The programs of {Commit} are not built: tools/release/build-previous.sh does that.");
+        return libraries.LoadFromAssemblyPath(programs).GetType(type.FullName!, throwOnError: true)!;
+    }
 
+    /// <summary>Only Tenure is loaded again, so that a program shares the types of the framework and the drivers with its test.</summary>
     private sealed class Libraries(string folder) : AssemblyLoadContext
     {
         protected override Assembly? Load(AssemblyName assemblyName)
         {
-            string file = Path.Combine(folder, $"{assemblyName.Name}.dll");
-            bool isOfTenure = assemblyName.Name!.StartsWith("Tenure.", StringComparison.Ordinal);
-            return isOfTenure && File.Exists(file) ? LoadFromAssemblyPath(file) : null;
+            string name = $"{assemblyName.Name}.dll", file = Path.Combine(folder, name);
+            bool isOfTenure = name.StartsWith("Tenure.", StringComparison.Ordinal);
+            bool isOfTest = File.Exists(Path.Combine(AppContext.BaseDirectory, name));
+            return File.Exists(file) && (isOfTenure || !isOfTest) ? LoadFromAssemblyPath(file) : null;
         }
     }
 }

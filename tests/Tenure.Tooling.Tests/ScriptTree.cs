@@ -60,7 +60,6 @@ internal sealed class ScriptTree : IDisposable
             File.Copy(Path.Combine(SourceTree.Root, file), this[file]);
         foreach (string file in ".editorconfig Directory.Build.props global.json LICENSE Tenure.slnx calls".Split(' '))
             Write(file, "");
-        Write("tests/Released/upgrade-from", "abc1234\n");
 
         foreach (string command in Portable.Split(' ')) File.CreateSymbolicLink(this[$"bin/{command}"], Real(command));
         foreach ((string command, string pattern) in GnuOnly) Script($"bin/{command}", Restricted(command, pattern));
@@ -69,6 +68,7 @@ internal sealed class ScriptTree : IDisposable
         Script("bin/dotnet", Sdk);
         Recorder("tools/servers/install-packages.sh");
         Recorder("tools/release/get-release.sh");
+        Recorder("tools/release/build-previous.sh");
     }
 
     /// <summary>The clone's folder, whose name contains a space.</summary>

@@ -122,7 +122,7 @@ public sealed class TestScriptTests : IDisposable
             "install-packages.sh build-essential:gcc",
             "install-packages.sh cache-server:cached proxy:proxy strace:strace wine:wine",
             $"get-cache.sh {_tree["artifacts"]}",
-            "get-release.sh abc1234 artifacts/releases",
+            "build-previous.sh",
         ];
         Installations.ShouldBe(expected, ignoreOrder: true);
     }

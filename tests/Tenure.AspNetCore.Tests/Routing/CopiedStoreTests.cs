@@ -17,7 +17,6 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ShortLease = TimeSpan.FromSeconds(1);
     private static readonly Lazy<Type> Previous = new(() => Released.Previous.Load(typeof(CopiedService)));
-    private static readonly Lazy<Type> Version878 = new(() => Released.Version878.Load(typeof(CopiedService)));
 
     private readonly Rows _production = [];
     private readonly List<(WebApplication App, PortLease Port)> _hosts = [];
@@ -54,18 +53,6 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
         await RefusesUntilAsync(staging, _ => _log.Ids.Contains(FaultFound));
 
         _log.Ids.Count(id => id == FaultFound).ShouldBe(1);
-    }
-
-    [SkippableTheory]
-    [InlineData("leader", false)]
-    [InlineData("member", false)]
-    [InlineData("gateway", true)]
-    [Trait("Category", "Long")]
-    public async Task A_copy_sends_no_request_to_an_original_of_version_878_and_reports_no_fault(string role, bool redirects)
-    {
-        await StartRefusingCopyAsync(role, redirects, Version878.Value);
-
-        _log.Ids.ShouldNotContain(FaultFound);
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class ApplicationPageTests
             .UseTenants<Books>((_, _) => Task.FromResult(ShopService.Tenants))
             .RunForEachTenant<Books>("tenants", StartAsync, group => group.SettleTime = TimeSpan.Zero);
         await using WebApplication app = builder.Build();
-        app.MapTenure();
+        app.MapTenure().AllowAnonymous();
         await app.StartAsync();
 
         await Eventually.IsTrueAsync("all tenants have started", async _ => (await database.StartsAsync()).Count == 4);

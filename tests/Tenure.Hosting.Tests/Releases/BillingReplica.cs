@@ -1,6 +1,6 @@
 namespace Tenure.Hosting.Tests;
 
-/// <summary>A replica with a job for each tenant. A release can load it, so its signatures have no type of Tenure.</summary>
+/// <summary>A replica with a job for each tenant. A release also runs it, so its signatures have no type of Tenure.</summary>
 public static class BillingReplica
 {
     /// <param name="connection">A PostgreSQL.</param>

@@ -22,7 +22,7 @@ internal static class ShopApplication
             .RunWhileLeader<Books>("relay", (_, _) => Task.CompletedTask)
             .ConfigureElections(election => election.Configure(options => options.CandidateId = replica));
         WebApplication app = builder.Build();
-        app.MapTenure();
+        app.MapTenure().AllowAnonymous();
         return app;
 
         async Task BillAsync(Books books, Tick tick, CancellationToken lost) =>

@@ -5,7 +5,7 @@ using MySqlConnector;
 
 namespace Tenure.Hosting.Tests;
 
-/// <summary>The database of a <see cref="ShopService"/>, as another program sees it.</summary>
+/// <summary>The database of a <see cref="ShopService"/> or an <see cref="OfficeService"/>, as another program sees it.</summary>
 /// <param name="server">Null for SQLite.</param>
 /// <param name="copyName">The name of a further database on a server that belongs to another object.</param>
 internal sealed class ShopDatabase(IDatabaseServer? server, string? copyName = null) : IAsyncDisposable
@@ -21,6 +21,9 @@ internal sealed class ShopDatabase(IDatabaseServer? server, string? copyName = n
     private string Name => copyName ?? (IsPostgres ? "postgres" : "app");
 
     private string SqliteFile => $"Data Source={_folder["shop.db"]};Pooling=false";
+
+    /// <summary>The second file that <c>AddTenure</c> has on SQLite.</summary>
+    private string SqliteElections => _folder["shop.tenure.db"];
 
     /// <summary>The arguments with which the database's own programs find it.</summary>
     private string Place => server switch
@@ -56,19 +59,27 @@ internal sealed class ShopDatabase(IDatabaseServer? server, string? copyName = n
         _ => SqlElection.Create(name, () => new SqliteConnection(SqliteFile)),
     };
 
-    public async Task ExportAsync(string file) => await File.WriteAllLinesAsync(file, await RunAsync(server switch
+    public async Task ExportAsync(string file)
     {
-        PostgresServer => $@"pg_dump --no-owner --inserts {Place} | grep -v -e '^--' -e '^\\'",
-        MySqlServer => $"mariadb-dump {Place} --compact --hex-blob --routines --single-transaction",
-        _ => $"sqlite3 {Place} '.timeout 30000' .dump",
-    }));
+        await File.WriteAllLinesAsync(file, await RunAsync(server switch
+        {
+            PostgresServer => $@"pg_dump --no-owner --inserts {Place} | grep -v -e '^--' -e '^\\'",
+            MySqlServer => $"mariadb-dump {Place} --compact --hex-blob --routines --single-transaction",
+            _ => $"sqlite3 {Place} '.timeout 30000' .dump",
+        }));
+        if (File.Exists(SqliteElections)) await RunAsync($"sqlite3 '{SqliteElections}' .dump >'{ElectionsBeside(file)}'");
+    }
 
-    public Task ImportAsync(string file) => RunAsync(server switch
+    public async Task ImportAsync(string file)
     {
-        PostgresServer => $"psql -X -v ON_ERROR_STOP=1 {Place} <'{file}'",
-        MySqlServer => $"mariadb {Place} <'{file}'",
-        _ => $"{Installed.Program("sqlite3", "sqlite3")} -bail {Place} <'{file}'",
-    });
+        await RunAsync(server switch
+        {
+            PostgresServer => $"psql -X -v ON_ERROR_STOP=1 {Place} <'{file}'",
+            MySqlServer => $"mariadb {Place} <'{file}'",
+            _ => $"{Installed.Program("sqlite3", "sqlite3")} -bail {Place} <'{file}'",
+        });
+        if (File.Exists(ElectionsBeside(file))) await RunAsync($"sqlite3 -bail '{SqliteElections}' <'{ElectionsBeside(file)}'");
+    }
 
     /// <summary>Dumps this database with the default options of its own tools, and loads the dump into a new one.</summary>
     /// <param name="name">The new database's name.</param>
@@ -139,6 +150,9 @@ internal sealed class ShopDatabase(IDatabaseServer? server, string? copyName = n
 
     public Task<List<TenantStart>> StartsAsync() => ReadAsync<TenantStart>("SELECT * FROM starts ORDER BY 1");
 
+    public async Task<List<Effect>> EffectsAsync(string work) =>
+        (await ReadAsync<Effect>("SELECT * FROM effects ORDER BY 1")).FindAll(effect => effect.Work == work);
+
     public Task HasAllWorkOfAsync(string replica) => Eventually.IsTrueAsync(
         $"'{replica}' has run a tick and all tenants",
         async _ => (await InvoicesAsync()).Any(invoice => invoice.Replica == replica)
@@ -168,6 +182,8 @@ internal sealed class ShopDatabase(IDatabaseServer? server, string? copyName = n
         if (server is not null && copyName is null) await server.DisposeAsync();
         _folder.Dispose();
     }
+
+    private static string ElectionsBeside(string dump) => Path.ChangeExtension(dump, "tenure.sql");
 
     private static async Task<IReadOnlyList<string>> RunAsync(string script)
     {

@@ -6,7 +6,7 @@ namespace Tenure.Hosting.Tests;
 
 /// <summary>A service with startup steps, a job set, a group of names, a leader, guarded tables and the dashboard.</summary>
 /// <remarks>
-/// It also runs on the libraries of the previous release. So it may use only their API, and its signature has no type
+/// It is also compiled against the previous release. So it may use only that API, and its signature has no type
 /// of Tenure. Its names and its model must fit the databases in tests/Released.
 /// </remarks>
 internal static class ShopService
@@ -47,7 +47,7 @@ internal static class ShopService
             group => group.SettleTime = TimeSpan.Zero);
         Connect(builder.Services.AddLeaderElection("relay")).RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
         WebApplication app = builder.Build();
-        app.MapTenure();
+        app.MapTenure().AllowAnonymous();
         return app;
 
         LeaderElectionBuilder Connect(LeaderElectionBuilder work) => (isPostgres ? work.UsePostgres() : work.UseSql())
