@@ -87,6 +87,21 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
         }
     }
 
+    /// <summary>A rival that was skipped would wait as for a lock, and could time out.</summary>
+    [SkippableFact]
+    public async Task Rivals_in_one_batch_are_refused_at_once_and_a_stale_one_hinders_nobody()
+    {
+        RecordTable table = SqlProviders.Of(SqlDialect.MySql).Records("tenure_record");
+        await AskAsync(table.Create);
+        await using MySqlConnection connection = await _source.OpenConnectionAsync();
+        RecordRows rows = new(table, connection, Eventually.Deadline);
+
+        rows.Write([Row("first", expected: null), Row("second", expected: null)]).ShouldBe(["first", null]);
+        rows.Write([Row("late", "stale"), Row("third", "first"), Row("fourth", "first")]).ShouldBe([null, "third", null]);
+
+        static RecordRow Row(string version, string? expected) => new("a", new("a", version, Content: default, expected));
+    }
+
     [SkippableFact]
     public async Task A_write_that_the_server_refuses_fails_no_other()
     {

@@ -82,11 +82,12 @@ internal sealed class ConnectionPool : IDisposable
     /// </summary>
     public async Task<object?> RepeatWhileSkippedAsync(Func<Task<object?>> execute, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        long start = Now;
+        long? firstSkip = null;
         for (Backoff backoff = new(_runtime); ; await backoff.PauseAsync(cancellationToken))
         {
             object? result = await execute();
-            if (result != Request.Skipped || Since(start) >= timeout) return result;
+            // The first attempt may have spent the whole timeout in the queue.
+            if (result != Request.Skipped || Since(firstSkip ??= Now) >= timeout) return result;
         }
     }
 

@@ -39,20 +39,20 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
 
     /// <summary>
     /// Inserts or updates the rows. Returns the new version of each, or null if it has another than the expected one, or
-    /// <see cref="Request.Skipped"/>, or <see cref="Overtaken"/>. Of several writes to one row, all but the first are skipped.
+    /// <see cref="Request.Skipped"/>, or <see cref="Overtaken"/>. Of several writes to one row, only one is sent.
     /// </summary>
     public object?[] Write(RecordRow[] rows)
     {
         // The order keeps the insertions of two processes from a deadlock.
-        RecordRow[] distinct = [.. rows.DistinctBy(row => row.Id).OrderBy(row => row.Id, StringComparer.Ordinal)];
+        RecordRow[] ordered = [.. rows.OrderBy(row => row.Id, StringComparer.Ordinal)];
         Dictionary<RecordRow, object?> results = [];
         try
         {
-            RecordRow[] sent = Prepare(distinct, results);
+            RecordRow[] sent = [.. Prepare(ordered, results).DistinctBy(row => row.Id)];
             int written = sent is [] ? 0 : Send(sent);
             if (written >= sent.Length) Array.ForEach(sent, row => results[row] = row.Write!.Version);
 
-            RecordRow[] unknown = [.. distinct.Where(row => !results.ContainsKey(row))];
+            RecordRow[] unknown = [.. ordered.Where(row => !results.ContainsKey(row))];
             if (unknown is not []) FindResults(unknown, written < sent.Length ? written : 0, results);
         }
         catch (DbException exception) when (table.EndSession is not null && table.Provider.Classify(exception) == SqlErrorKind.ReadOnly)
@@ -60,7 +60,7 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
             throw LeaveReadOnly();
         }
 
-        return [.. rows.Select(row => results.GetValueOrDefault(row, Request.Skipped))];
+        return [.. rows.Select(row => results[row])];
     }
 
     public List<string> List(string ending)
@@ -115,7 +115,7 @@ internal sealed class RecordRows(RecordTable table, DbConnection open, TimeSpan 
     /// Finds out which rows of a batch were written. A server only counts the rows that it has written, so the versions have to show
     /// which these are.
     /// </summary>
-    /// <param name="rows">Those that were locked or missing, or are a part of a write that has not changed them all.</param>
+    /// <param name="rows">Those that were not sent, or are a part of a write that has not changed them all.</param>
     /// <param name="written">How many of them have been written.</param>
     /// <param name="results">Receives theirs.</param>
     private void FindResults(RecordRow[] rows, int written, Dictionary<RecordRow, object?> results)
