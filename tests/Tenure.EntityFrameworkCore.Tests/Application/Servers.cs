@@ -75,6 +75,10 @@ public sealed record NewDatabase(
 {
     public void Configure(DbContextOptionsBuilder options) => Use(TestContext.AllowMany(options), ConnectionString);
 
+    /// <param name="settings">Further keys of the connection string.</param>
+    public NewDatabase WithPool(string settings = "") =>
+        this with { ConnectionString = ConnectionString.Replace(";Pooling=false", settings, StringComparison.Ordinal) };
+
     public Shop Open()
     {
         DbContextOptionsBuilder<Shop> options = new();

@@ -6,6 +6,9 @@ internal interface IMultiElectionFence : IFence
     /// <summary>Whether many raises at once currently need no more of the resource than one.</summary>
     bool BatchesRaises => false;
 
+    /// <summary>The limit that the application has set for its connections to the resource, if that is known.</summary>
+    int? PoolSize => null;
+
     /// <summary>Returns the highest token of each election in the fence's resource. Any of them may have such an origin.</summary>
     Task<List<FencingToken>> ListTokensAsync(CancellationToken cancellationToken);
 

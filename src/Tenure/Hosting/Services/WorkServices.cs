@@ -27,6 +27,8 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// <summary>It is known from the first scope on, because a late write may come after the container's disposal.</summary>
     public LeaderElection Candidate { get; private set; } = null!;
 
+    public Features Features { get; } = new();
+
     public ILogger Logger { get; } = CreateLogger(host);
 
     public UnprotectedWrites Unprotected { get; } = new(election, CreateLogger(host));

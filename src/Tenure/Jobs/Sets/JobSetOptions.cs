@@ -9,10 +9,14 @@ public sealed class JobSetOptions : IOptionTable
     private const int MaxSlots = 1000;
 
     /// <summary>
-    /// How many jobs this replica runs at a time; by default 10. Further jobs run on another replica, or wait. Keep it below
-    /// the size of the connection pool that the jobs use.
+    /// How many jobs this replica runs at a time. Further jobs run on another replica, or wait. Unless you set it, it is 10 or half of
+    /// a smaller connection pool, and atomic jobs also leave room in a pooler such as PgBouncer.
     /// </summary>
-    public int MaxConcurrentRuns { get; set; } = 10;
+    public int MaxConcurrentRuns
+    {
+        get => ChosenRuns ?? 10;
+        set => ChosenRuns = value;
+    }
 
     /// <summary>How often this replica reads each source of <c>AddForEach</c>; by default every ten seconds.</summary>
     public TimeSpan SourceInterval { get; set; } = TimeSpan.FromSeconds(10);
@@ -22,6 +26,9 @@ public sealed class JobSetOptions : IOptionTable
     /// remove its job.
     /// </summary>
     public TimeSpan? TenantRetention { get; set; }
+
+    /// <summary>Null unless the application has set <see cref="MaxConcurrentRuns"/>.</summary>
+    internal int? ChosenRuns { get; private set; }
 
     /// <summary>Whether the health check stays healthy while a job is failing or overdue.</summary>
     internal bool ToleratesFailedJobs { get; set; }

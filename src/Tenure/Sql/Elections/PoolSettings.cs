@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Tenure.Sql;
 
-/// <summary>Reads the settings with which the pools of MySqlConnector, MySql.Data and SqlClient move to another server.</summary>
+/// <summary>Reads the settings of the drivers' pools.</summary>
 internal static class PoolSettings
 {
     /// <summary>
@@ -17,6 +17,14 @@ internal static class PoolSettings
     {
         DbConnectionStringBuilder settings = new() { ConnectionString = connectionString };
         return settings.Keys.Cast<string>().Min(key => IntervalFor(Normalize(key), Normalize($"{settings[key]}")));
+    }
+
+    /// <summary>Returns null if the pool has the driver's default size, which is 100 for all of them.</summary>
+    public static int? MaxSize(string connectionString)
+    {
+        DbConnectionStringBuilder settings = new() { ConnectionString = connectionString };
+        string? key = settings.Keys.Cast<string>().LastOrDefault(each => Normalize(each) is "MAXIMUMPOOLSIZE" or "MAXPOOLSIZE");
+        return key is not null && int.TryParse($"{settings[key]}", CultureInfo.InvariantCulture, out int size) ? size : null;
     }
 
     private static TimeSpan? IntervalFor(string key, string value) => key switch

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Tenure.Sql;
 
 namespace Tenure;
 
@@ -9,6 +10,22 @@ internal interface IDatabaseFence : IMultiElectionFence, IServerProbe
     DbDataSource Source { get; }
 
     SpareConnection Spare { get; }
+
+    int? IMultiElectionFence.PoolSize
+    {
+        get
+        {
+            try
+            {
+                return PoolSettings.MaxSize(Source.ConnectionString);
+            }
+            catch (Exception)
+            {
+                // Without a tenant, the application's code may throw anything.
+                return null;
+            }
+        }
+    }
 
     /// <summary>Runs an action on an open connection. Returns the default value if only a work knows the database.</summary>
     Task<T?> UseAsync<T>(Func<SqlFence, DbConnection, Task<T>> action, CancellationToken cancellationToken);

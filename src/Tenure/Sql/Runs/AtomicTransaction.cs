@@ -59,16 +59,20 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         if (Provider.IsExperimental) throw Refuse($"run on {Provider.Products[0]}");
         try
         {
-            await RunAsync(RunInTransactionAsync, lost);
+            PoolerGate? gate = HasTick ? PoolerGate.Of(scope.Services, Connection) : null;
+            await (gate?.RunAsync(Row, BeginAndRunAsync, lost) ?? BeginAndRunAsync(onBegun: null));
         }
         finally
         {
             IsOpen = false;
         }
 
-        async Task<bool> RunInTransactionAsync(DbConnection _, DbTransaction transaction, CancellationToken cancellationToken)
+        Task BeginAndRunAsync(Action? onBegun) => RunAsync((_, transaction, _) => RunInTransactionAsync(transaction, onBegun), lost);
+
+        async Task<bool> RunInTransactionAsync(DbTransaction transaction, Action? onBegun)
         {
             Transaction = transaction;
+            onBegun?.Invoke();
             await (storeVersion?.Invoke(WorkConnection.FenceOf(scope), transaction, () => WorkAsync(work), lost) ?? WorkAsync(work));
             return true;
         }
@@ -162,7 +166,9 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         {
             if (_refusal is not null) return new(_refusal.Message, _refusal.InnerException);
             _isRefusalFinal = isFinal;
-            return _refusal = new($"{subject} cannot {action}: change that, or register it with {other} if it is safe to repeat.", cause);
+            return _refusal = new(
+                $"{subject} cannot {action}: change that, or if it is safe to repeat, register it with {other} and let it save by itself.",
+                cause);
         }
     }
 

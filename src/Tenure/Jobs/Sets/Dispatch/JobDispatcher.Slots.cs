@@ -11,6 +11,7 @@ internal sealed partial class JobDispatcher
     private readonly Lookahead _lookahead;
     private readonly bool _isLookaheadForced;
     private long _lastRunEnded;
+    private int _withheldSlots;
 
     /// <summary>Whether a job should have started, and waits for a slot.</summary>
     public bool HasWaiting
@@ -151,6 +152,18 @@ internal sealed partial class JobDispatcher
     {
         lock (_gate) _queue.EndRetry();
         Wake();
+    }
+
+    /// <summary>
+    /// Takes the slots for good that would let runs hold over half of a connection pool, and returns how many are left. A run may need a
+    /// second connection, and requests need some too. This waits for the start, because a context may depend on the job set.
+    /// </summary>
+    private int FitSlotsToPool()
+    {
+        int slots = _options.MaxConcurrentRuns;
+        int fitting = _options.ChosenRuns ?? Site.Fences.OfType<IMultiElectionFence>().Min(fence => fence.PoolSize / 2) ?? slots;
+        while (slots - _withheldSlots > Math.Max(1, fitting) && TryTakeSlot()) _withheldSlots++;
+        return slots - _withheldSlots;
     }
 
     private bool HasWaitingAt(long now) => _ready.Count > 0 || _queue.HasWaiting(now);

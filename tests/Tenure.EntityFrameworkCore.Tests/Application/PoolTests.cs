@@ -1,0 +1,98 @@
+using Npgsql;
+
+namespace Tenure.EntityFrameworkCore.Tests.Application;
+
+/// <summary>Atomic jobs hold a connection each, and must leave some to others.</summary>
+public sealed class PoolTests(OnPostgres postgres, OnMariaDb mariaDb) : IClassFixture<OnPostgres>, IClassFixture<OnMariaDb>
+{
+    private const int Tenants = 35;
+
+    private TaskCompletionSource _mayEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _starts;
+
+    [SkippableTheory]
+    [InlineData(false, ";Maximum Pool Size=10", null, 5)]
+    [InlineData(false, ";MaxPoolSize=3", null, 1)]
+    [InlineData(false, ";Maximum Pool Size=10", 7, 7)]
+    [InlineData(false, "", null, 10)]
+    [InlineData(true, ";MaximumPoolSize=10", null, 5)]
+    public async Task Runs_take_half_of_a_small_pool_unless_their_number_is_set(bool isMariaDb, string pool, int? chosen, int expected)
+    {
+        NewDatabase database = await (isMariaDb ? mariaDb.NewDatabaseAsync() : postgres.NewDatabaseAsync());
+        await using Replica replica = await StartAsync(database.WithPool(pool), chosen);
+
+        await FillAndRequestAsync([replica], expected);
+
+        _starts.ShouldBe(expected);
+        await FinishAsync(database);
+    }
+
+    [SkippableTheory]
+    [Trait("Category", "All")]
+    [InlineData(20, 3, 12)]
+    [InlineData(8, 2, 3)]
+    [InlineData(3, 1, 1)]
+    public async Task Runs_of_all_replicas_leave_room_in_PgBouncer(int sessions, int count, int atLeast)
+    {
+        Installed.Program("pgbouncer", "pgbouncer");
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        await using Pooler pooler = await Pooler.StartAsync(server, sessions: sessions);
+        NewDatabase direct = await postgres.NewDatabaseAsync() with { ConnectionString = server.ConnectionString };
+        NewDatabase database = direct with { ConnectionString = $"{pooler.ConnectionString};No Reset On Close=true" };
+        // Many fences that are created at once would stall a small pooler, and leases of a minute make the retry slow.
+        await using (Replica first = await StartAsync(direct, chosen: null))
+        {
+            await FillAndRequestAsync([first], runs: 1);
+            await FinishAsync(direct);
+        }
+
+        Replica[] replicas = await Task.WhenAll(Enumerable.Range(0, count).Select(_ => StartAsync(database, chosen: null)));
+
+        await FillAndRequestAsync(replicas, atLeast);
+
+        _starts.ShouldBeLessThan(sessions);
+        await FinishAsync(database);
+        foreach (Replica replica in replicas) await replica.DisposeAsync();
+        using NpgsqlConnection pooled = new(database.ConnectionString);
+        NpgsqlConnection.ClearPool(pooled);
+    }
+
+    private Task<Replica> StartAsync(NewDatabase database, int? chosen) => database.StartAsync(services =>
+    {
+        TenureBuilder shop = services.AddTenure<Shop>("shop").MigrateAtStartup()
+            .UseTenants<Idle>((_, _) => Task.FromResult(Enumerable.Range(0, Tenants).Select(number => $"t{number}")))
+            .AddAtomicTenantJob<Shop>("bill", Schedule.Never, async (context, tenant, token) =>
+            {
+                Interlocked.Increment(ref _starts);
+                await context.AddOrderAsync(tenant);
+                await _mayEnd.Task.WaitAsync(token);
+            });
+        if (chosen is { } runs) shop.Configure(options => options.ConfigureJobSet(set => set.MaxConcurrentRuns = runs));
+    });
+
+    /// <summary>Requests all runs, and sends a request of the application when the given number of them hold their connections.</summary>
+    private async Task FillAndRequestAsync(Replica[] replicas, int runs)
+    {
+        JobSet jobs = replicas[0].Services.GetRequiredService<JobSet>();
+        await jobs.RefreshAsync();
+        await Task.WhenAll(Enumerable.Range(0, Tenants).Select(number => jobs.GetJob($"bill:t{number}").RunNowAsync()));
+        await Eventually.IsTrueAsync($"{runs} runs have begun", () => Volatile.Read(ref _starts) >= runs);
+        foreach (Replica replica in replicas)
+        {
+            await Eventually.IsTrueAsync("the replica's slots are taken", async _ =>
+                (await replica.CheckHealthAsync()).Entries["jobs-shop"].Description!.Contains("jobs wait", StringComparison.Ordinal));
+            await using AsyncServiceScope request = replica.Services.CreateAsyncScope();
+            (await request.ServiceProvider.GetRequiredService<Shop>().Orders.CountAsync()).ShouldBe(0);
+        }
+    }
+
+    private async Task FinishAsync(NewDatabase database)
+    {
+        _mayEnd.SetResult();
+        await Eventually.IsTrueAsync("all are billed", async _ => (await database.ReadAsync()).Length == Tenants);
+        _starts.ShouldBe(Tenants);
+        await using Shop shop = database.Open();
+        await shop.Orders.ExecuteDeleteAsync();
+        (_starts, _mayEnd) = (0, new(TaskCreationOptions.RunContinuationsAsynchronously));
+    }
+}
