@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -100,11 +101,12 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
 
         /// <summary>
         /// Creates the context from the work's services if its factory is a plain singleton; otherwise returns null. A singleton would
-        /// give the context dependencies from the root container, without the leadership.
+        /// give the context dependencies from the root container, without the leadership and the tenant.
         /// </summary>
         private TContext? TryConstruct()
         {
-            if (!isSingleton || binding.FindWritingDependency(typeof(TContext), scope.Services) is null) return null;
+            bool mayNeedTenant = scope.PrepareNested is not null && typeof(TContext).GetConstructors().Any(HasServices);
+            if (!isSingleton || (!mayNeedTenant && binding.FindWritingDependency(typeof(TContext), scope.Services) is null)) return null;
             if (EntityFrameworkInternals.IsPlainFactory(factory))
             {
                 // The factory may outlive a nested scope.
@@ -114,6 +116,8 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
 
             binding.WarnOfDependency(typeof(TContext), scope.Services);
             return null;
+
+            static bool HasServices(ConstructorInfo constructor) => constructor.GetParameters().Length > 1;
         }
 
         private TContext Inspect(TContext context) => (TContext)binding.Inspect(context, scope, mayBeShared: false);

@@ -7,4 +7,16 @@ namespace Tenure.Application;
 internal sealed record Tenants(
     Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>> ListAsync,
     Action<IServiceProvider, string>? Enter,
-    Func<IServiceProvider, string?> Problem);
+    Func<IServiceProvider, string?> Problem)
+{
+    /// <summary>Enters a tenant in the scope of its run, and in each scope that the work will create.</summary>
+    public void EnterRun(IServiceProvider services, string tenant)
+    {
+        if (Enter is null) return;
+        // Later calls get the flow of the first. They must not replace an AsyncLocal of their caller, who may have switched the tenant.
+        ExecutionContext flow = ExecutionContext.Capture()!;
+        Enter(services, tenant);
+        ((WorkScope)AutofacProvider.Unwrap(services)).PrepareNested =
+            nested => ExecutionContext.Run(flow, _ => Enter(nested, tenant), state: null);
+    }
+}

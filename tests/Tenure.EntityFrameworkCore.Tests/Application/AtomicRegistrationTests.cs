@@ -81,6 +81,7 @@ public sealed class AtomicRegistrationTests : IDisposable
         using IHost host = await StartAsync(services => AddTenants(services).AddAtomicTenantJob<Code>(
             "job", Schedule.Never, (job, _, token) => job.PublishAsync(async other =>
             {
+                other.Services.GetRequiredService<CurrentTenant>().Id = "shop";
                 int count = await other.Shop.Orders.CountAsync(token) + await other.Connection.ExecuteScalarAsync<int>("SELECT 0");
                 await job.Shop.AddOrderAsync($"copy of {count}");
                 if (way == "context") await Record.ExceptionAsync(() => other.Shop.AddOrderAsync("other"));
@@ -91,6 +92,7 @@ public sealed class AtomicRegistrationTests : IDisposable
 
         (failure?.Message.Contains("has another database", StringComparison.Ordinal))
             .ShouldBe(way == "reads" ? null : true, failure?.ToString());
+        failure?.Message.ShouldEndWith("register it with AddJob and let it save by itself.");
         (await ReadAsync("north")).ShouldBe(rows);
         (await ReadAsync("shop")).ShouldBe("");
     }

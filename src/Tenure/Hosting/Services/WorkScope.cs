@@ -49,6 +49,9 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     /// <summary>The run whose work uses this scope; null in a scope that the work has created, and after the work's end.</summary>
     public WorkRun? Run { get; set; }
 
+    /// <summary>Prepares each scope that is created below this one; null unless the work has a tenant to enter.</summary>
+    public Action<IServiceProvider>? PrepareNested { get; set; }
+
     /// <summary>Whether the work is not disposable, and has resolved only the host's singletons.</summary>
     public bool HasNothingToDispose => _owned is null && _disposables is null && !_hasOwnServices;
 
@@ -60,7 +63,14 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     /// <summary>Makes the leadership and the call current, until the result is disposed.</summary>
     public IDisposable Enter() => new Entry(leadership, _call);
 
-    public IServiceScope CreateScope() => services.CreateScope(leadership, this);
+    public IServiceScope CreateScope()
+    {
+        WorkScope nested = services.CreateScope(leadership, this);
+        PrepareNested?.Invoke(nested.ServiceProvider);
+        // Only now, because the preparation may create a scope itself.
+        nested.PrepareNested = PrepareNested;
+        return nested;
+    }
 
     WorkScope IWorkScopeFactory.CreateScope(Leadership leadership) => services.CreateScope(leadership, this);
 
