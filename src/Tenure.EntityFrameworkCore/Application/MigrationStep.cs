@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -12,6 +13,9 @@ namespace Tenure.EntityFrameworkCore;
 internal sealed class MigrationStep(HostedApplication application, string name, StartupStepOptions options)
     : ApplicationStep(application, name, options, (scope, lost) => RunAsync(application, scope, lost))
 {
+    /// <summary>Each may take a timeout, and so many are no fault of single tenants.</summary>
+    private const int MaxUnreachable = 10;
+
     public override string? FindProblem(HostedElection hosted) => Application.Database is NamedContexts
         ? null
         : $"MigrateAtStartup has no context to migrate, so name one with AddTenure<TContext>(\"{Owner}\").";
@@ -24,18 +28,74 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
     {
         NamedContexts contexts = (NamedContexts)application.Database;
         Type[] shared = [.. contexts.Locate(scope).Select(each => each.Context)];
+        HashSet<object> migrated = [];
+        foreach (Type type in shared) migrated.Add(await IdentifyAsync(Resolve(scope, type), tenant: null, lost));
         foreach (Type type in shared) await MigrateAsync(Resolve(scope, type), lost);
-        if (contexts.Types.Except(shared).ToArray() is not [_, ..] ofTenants) return;
-        Tenants tenants = application.Tenants ?? throw new InvalidOperationException(
-            $"{ofTenants[0].DisplayName()} has no database: give it a connection string, or call UseTenants if each tenant has its own.");
-        foreach (string tenant in await SourceScope.ReadAsync(HostedElection.Find(scope, application.Name)!, ListAsync, lost))
+        if (application.Tenants is not { Enter: { } enter } tenants)
         {
-            await using AsyncServiceScope ofTenant = scope.CreateAsyncScope();
-            tenants.Enter?.Invoke(ofTenant.ServiceProvider, tenant);
-            foreach (Type type in ofTenants) await MigrateAsync(Resolve(ofTenant.ServiceProvider, type), lost);
+            if (contexts.Types.Except(shared).FirstOrDefault() is not { } lacking) return;
+            throw new InvalidOperationException(
+                $"{lacking.DisplayName()} has no database: give it a connection string, "
+                + "or pass enter to UseTenants if each tenant has one.");
         }
 
+        OrderedDictionary<string, Exception> unreachable = [];
+        foreach (string tenant in await SourceScope.ReadAsync(HostedElection.Find(scope, application.Name)!, ListAsync, lost))
+        {
+            if (unreachable.Count < MaxUnreachable) await MigrateTenantAsync(tenant);
+        }
+
+        if (unreachable.Count == 0) return;
+        throw new InvalidOperationException(
+            $"MigrateAtStartup cannot reach the database of '{string.Join("', '", unreachable.Keys)}', so restore access, or leave "
+            + "these tenants out of the list of UseTenants.",
+            unreachable.GetAt(0).Value);
+
         async Task<string[]> ListAsync(IServiceProvider services, CancellationToken token) => [.. await tenants.ListAsync(services, token)];
+
+        async Task MigrateTenantAsync(string tenant)
+        {
+            bool isMigrating = false;
+            try
+            {
+                await using AsyncServiceScope ofTenant = scope.CreateAsyncScope();
+                enter(ofTenant.ServiceProvider, tenant);
+                foreach (DbContext context in contexts.Types.Select(type => Resolve(ofTenant.ServiceProvider, type)))
+                {
+                    if (!migrated.Add(await IdentifyAsync(context, tenant, lost))) continue;
+                    if (context.Database.IsRelational()) await CreatorOf(context).ExistsAsync(lost);
+                    isMigrating = true;
+                    await MigrateAsync(context, lost);
+                    isMigrating = false;
+                    if (Providers.Find(context) is not { Server: not null } provider) continue;
+                    await provider.ReloadTypesAsync(context.Database.GetDbConnection(), lost);
+                    // Each database has its own pool, whose idle sessions would add up to the server's limit.
+                    provider.ClearPool(context.Database.GetDbConnection());
+                }
+            }
+            catch (Exception error) when (!lost.IsCancellationRequested)
+            {
+                // A faulty migration must not go on to the other tenants, because not every database rolls it back.
+                if (isMigrating) throw new InvalidOperationException($"The migration of the tenant '{tenant}' has failed.", error);
+                unreachable.TryAdd(tenant, error);
+            }
+        }
+    }
+
+    /// <summary>Returns equal values for contexts that are known to have the same tables.</summary>
+    private static async Task<object> IdentifyAsync(DbContext context, string? tenant, CancellationToken lost)
+    {
+        if (!context.Database.IsRelational()) return (context.GetType(), tenant);
+        object declared = (context.GetType(), context.Model.GetDefaultSchema(), context.Database.GetConnectionString());
+        bool mayBeRedirected = ConnectionFence.HasSessionSetup(context)
+            || ContextFences.IsIntercepted<IDbConnectionInterceptor>(context, nameof(IDbConnectionInterceptor.ConnectionOpening));
+        if (!mayBeRedirected) return declared;
+        if (Providers.Find(context)?.SessionIdentity is not { } query || !await NamedContexts.CanOpenAsync(context, lost))
+            return (declared, tenant);
+        DbConnection open = context.Database.GetDbConnection();
+        object session = (declared, open.DataSource, await open.ReadValueAsync(query, transaction: null, lost));
+        await context.Database.CloseConnectionAsync();
+        return session;
     }
 
     private static async Task MigrateAsync(DbContext context, CancellationToken lost)
@@ -43,6 +103,9 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
         bool isRelational = context.Database.IsRelational();
         if (isRelational && context.Database.GetMigrations().Any())
         {
+            // A killed migration leaves EF Core's lock behind. The step's lease has taken its place.
+            if (Providers.Find(context)?.DropMigrationLock is { } drop && await CreatorOf(context).ExistsAsync(lost))
+                await context.Database.UseConnectionAsync(connection => connection.ReadValueAsync(drop, transaction: null, lost), lost);
             await context.Database.MigrateAsync(lost);
             return;
         }

@@ -19,6 +19,9 @@ internal sealed class NamedContexts(HostedApplication application) : Application
 
     public IEnumerable<Type> Types => _databases.Keys;
 
+    protected override IEnumerable<Func<IServiceProvider, DbConnection?>> WaysToConnect =>
+        [.. base.WaysToConnect, .. Types.Select(type => (Func<IServiceProvider, DbConnection?>)(scope => ConnectionOf(scope, type)))];
+
     public void Add<TContext>()
         where TContext : DbContext
     {
@@ -60,7 +63,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
 
     public override DbConnection CreateConnection(IServiceProvider scope)
     {
-        DbConnection own = ((DbContext)scope.GetRequiredService(ContextIn(scope))).Database.GetDbConnection();
+        DbConnection own = ConnectionOf(scope, ContextIn(scope));
         return ContextDataSource.Copy((own as WorkConnection)?.Driver ?? own);
     }
 
@@ -84,6 +87,9 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         }
     }
 
+    private static DbConnection ConnectionOf(IServiceProvider scope, Type context) =>
+        ((DbContext)scope.GetRequiredService(context)).Database.GetDbConnection();
+
     /// <remarks>Oracle's driver calls no error transient.</remarks>
     private static bool IsOutage(DbException error) =>
         error.IsTransient || error.GetBaseException() is SocketException or IOException or TimeoutException;
@@ -92,7 +98,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     /// Opens the context's connection to find out whether its database exists. With <c>ConnectionReset=true</c>, Oracle's provider fails
     /// when it is asked again whether a database exists.
     /// </summary>
-    private static async Task<bool> CanOpenAsync(DbContext context, CancellationToken cancellationToken)
+    public static async Task<bool> CanOpenAsync(DbContext context, CancellationToken cancellationToken)
     {
         try
         {

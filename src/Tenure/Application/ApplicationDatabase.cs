@@ -7,6 +7,9 @@ namespace Tenure.Application;
 /// <summary>The database of an application: that of the container's data source, unless an ORM's package replaces this.</summary>
 internal class ApplicationDatabase(string application)
 {
+    protected virtual IEnumerable<Func<IServiceProvider, DbConnection?>> WaysToConnect =>
+        [scope => scope.GetService<DbConnection>(), scope => scope.GetService<DbDataSource>()?.CreateConnection()];
+
     /// <exception cref="UnknownClientException">The host has no such database.</exception>
     public virtual DbDataSource SourceIn(IServiceProvider host) => ApplicationClients.Find(
         host,
@@ -33,5 +36,26 @@ internal class ApplicationDatabase(string application)
     {
         DbConnection connection = ((WorkConnection)scope.GetRequiredService<DbConnection>()).Driver;
         await new AtomicTransaction(scope, connection, tick).RunAsync(work, step is null ? null : step.RunAsync, lost);
+    }
+
+    /// <summary>Returns a connection of each pool that the services of a scope use. It opens none.</summary>
+    public IEnumerable<(SqlProvider Provider, DbConnection Connection)> ConnectionsIn(IServiceProvider scope) =>
+        from connection in WaysToConnect.Select(way => TryGet(way, scope)).OfType<DbConnection>()
+        from provider in SqlProviders.All
+        where provider.Server is not null && provider.MatchesConnection(connection.GetType().Name)
+        select (provider, connection);
+
+    private static DbConnection? TryGet(Func<IServiceProvider, DbConnection?> way, IServiceProvider scope)
+    {
+        try
+        {
+            DbConnection? connection = way(scope);
+            return (connection as WorkConnection)?.Driver ?? connection;
+        }
+        catch (Exception)
+        {
+            // Without a tenant, the application's code may throw anything.
+            return null;
+        }
     }
 }

@@ -1,3 +1,5 @@
+using System.Data.Common;
+using Microsoft.Extensions.DependencyInjection;
 using Tenure.Startup;
 
 namespace Tenure.Application;
@@ -13,5 +15,13 @@ internal class ApplicationStep(
     {
         await application.Database.CreateIfMissingAsync(hosted.Services, cancellationToken);
         return await base.ReadAsync(hosted, candidate, cancellationToken);
+    }
+
+    /// <summary>This replica has connected before the step, which may have added an enum or an extension, here or on another.</summary>
+    public override async Task OnSucceededAsync(HostedElection hosted, CancellationToken cancellationToken)
+    {
+        await using AsyncServiceScope scope = hosted.Services.CreateAsyncScope();
+        foreach ((SqlProvider provider, DbConnection connection) in application.Database.ConnectionsIn(scope.ServiceProvider))
+            await provider.ReloadTypesAsync(connection, cancellationToken);
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Tenure.Application;
 using Tenure.Groups;
 using Tenure.Jobs;
 using Tenure.Protocols.Groups;
@@ -13,7 +14,7 @@ public sealed partial class TenureBuilder
     /// <summary>Lists the tenants for the application's jobs and work. Each replica reads the list every ten seconds.</summary>
     /// <typeparam name="T">The class that knows the tenants. Each read gets a new object, in its own scope.</typeparam>
     /// <param name="list">Returns the ids of all tenants.</param>
-    /// <param name="enter">Makes a tenant the current one in the scope of its work, before its class and contexts are created.</param>
+    /// <param name="enter">Makes a tenant the current one in each scope of its work, before any class or context is created.</param>
     /// <exception cref="InvalidOperationException">Another module has called this.</exception>
     [OverloadResolutionPriority(1)] // An async lambda fits several overloads.
     public TenureBuilder UseTenants<[DynamicallyAccessedMembers(PublicConstructors)] T>(
@@ -108,7 +109,14 @@ public sealed partial class TenureBuilder
     private JobRegistration ForEachTenant(JobRegistration job)
     {
         Application.TenantWork ??= job.Name;
-        return job with { Source = ListAsync };
+        return job with { Source = ListAsync, Work = RunAsync };
+
+        Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+        {
+            WorkScope scope = (WorkScope)AutofacProvider.Unwrap(services);
+            if (Application.Tenants!.Enter is not null) scope.Own(new TenantPools(Application.Database, scope));
+            return job.Work(services, tick, leadership, lost);
+        }
 
         async Task<IEnumerable<NamedSchedule>> ListAsync(IServiceProvider services, CancellationToken cancellationToken)
         {

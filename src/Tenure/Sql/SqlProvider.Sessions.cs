@@ -13,6 +13,9 @@ internal abstract partial class SqlProvider
     /// <summary>Selects what decides which tables a session's statements mean. Null if no copy can bypass the pool.</summary>
     public virtual string? SessionIdentity => null;
 
+    /// <summary>Releases the lock of EF Core's migrations; null if it ends with its session.</summary>
+    public virtual string? DropMigrationLock => null;
+
     /// <summary>Whether the driver runs a command in autocommit mode if its transaction was rolled back.</summary>
     public virtual bool IgnoresEndedTransaction => false;
 
@@ -55,6 +58,13 @@ internal abstract partial class SqlProvider
     public virtual void ExcludeFromPool(DbConnection connection)
     {
     }
+
+    /// <summary>Closes the idle sessions of the connection's pool, and the others when they return. Each driver has this method.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the method, the pool closes them later.")]
+    public virtual void ClearPool(DbConnection connection) => connection.GetType().GetMethod("ClearPool")?.Invoke(null, [connection]);
+
+    /// <summary>Lets the connection's data source use the types that a migration has added since it first connected.</summary>
+    public virtual Task ReloadTypesAsync(DbConnection connection, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Precedes a command in the open event, whose failure may make the driver close the connection.</summary>
     public virtual void AllowCloseInOpenEvent(DbConnection connection)

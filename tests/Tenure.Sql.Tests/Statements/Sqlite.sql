@@ -202,6 +202,11 @@ DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @l
 -- SqlitePositionTables UndoAppend
 ROLLBACK TO tenure_log; RELEASE tenure_log
 
+-- SqliteProvider (literal)
+CREATE TABLE IF NOT EXISTS "__EFMigrationsLock" (
+    "Id" INTEGER NOT NULL CONSTRAINT "PK___EFMigrationsLock" PRIMARY KEY, "Timestamp" TEXT NOT NULL);
+DELETE FROM "__EFMigrationsLock"
+
 -- SqliteRecordTable (literal)
 PRAGMA
 

@@ -1,12 +1,11 @@
 using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 
 namespace Tenure;
 
-/// <summary>
-/// Keeps a marked session out of Npgsql's pool. The next leader would end it there, and Npgsql would hand it out unchecked, so
-/// one statement of a request would fail. The public API can only clear a whole pool. Safety does not depend on this class.
-/// </summary>
+/// <summary>Reaches the pool behind a connection of Npgsql. Safety does not depend on this class.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A member that is trimmed counts as changed.")]
 internal static class NpgsqlPool
 {
     private const BindingFlags Internal = BindingFlags.Instance | BindingFlags.NonPublic;
@@ -17,9 +16,31 @@ internal static class NpgsqlPool
     private static readonly PropertyInfo? ClearCounter =
         Type.GetType("Npgsql.Internal.NpgsqlConnector, Npgsql")?.GetProperty("ClearCounter", Internal);
 
+    /// <summary>The connection's own <c>ClearPool</c> misses the pool of a data source, such as EF Core builds for enums.</summary>
+    public static void Clear(DbConnection connection) => Array.ForEach(PoolsOf(connection), pool => Call(pool, "Clear"));
+
+    /// <summary>A pool that has never connected needs nothing, and its database may be down.</summary>
+    public static Task ReloadTypesAsync(DbConnection connection, CancellationToken cancellationToken) => Task.WhenAll(
+        from pool in PoolsOf(connection)
+        where Read(pool, "IsBootstrapped") is not false
+        select (Task?)Call(pool, "ReloadTypesAsync", cancellationToken) ?? Task.CompletedTask);
+
+    /// <summary>
+    /// Keeps a marked session out of the pool. The next leader would end it there, and Npgsql would hand it out unchecked, so one
+    /// statement of a request would fail. The public API can only clear a whole pool.
+    /// </summary>
     public static void Exclude(DbConnection connection)
     {
         if (Session?.DeclaringType == connection.GetType() && Session.GetValue(connection) is { } session)
             ClearCounter?.SetValue(session, -1);
     }
+
+    /// <summary>Each of several hosts has its own pool, with its own types.</summary>
+    private static object[] PoolsOf(DbConnection connection) => Read(connection, "NpgsqlDataSource") is { } source
+        ? (object[]?)Read(Read(source, "WrappedSource") ?? source, "Pools") ?? [source]
+        : [];
+
+    private static object? Read(object owner, string name) => owner.GetType().GetProperty(name, Internal)?.GetValue(owner);
+
+    private static object? Call(object pool, string name, params object[] values) => pool.GetType().GetMethod(name)?.Invoke(pool, values);
 }

@@ -147,6 +147,11 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override void ExcludeFromPool(DbConnection connection) => NpgsqlPool.Exclude(connection);
 
+    public override void ClearPool(DbConnection connection) => NpgsqlPool.Clear(connection);
+
+    public override Task ReloadTypesAsync(DbConnection connection, CancellationToken cancellationToken) =>
+        NpgsqlPool.ReloadTypesAsync(connection, cancellationToken);
+
     /// <remarks>
     /// Npgsql returns the session to its pool itself, and would return it a second time after a call of Close. With
     /// multiplexing it has no session, and stays open.

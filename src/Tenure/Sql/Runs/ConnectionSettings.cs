@@ -17,20 +17,20 @@ internal static class ConnectionSettings
     public static (bool IsSamePlace, string? Conflict) Compare(DbConnection connection, string other)
     {
         if (connection.ConnectionString == other) return (true, null);
-        DbConnectionStringBuilder ours = Parse(connection.ConnectionString), theirs = Parse(other);
+        DbConnectionStringBuilder ours = Parse(connection, connection.ConnectionString), theirs = Parse(connection, other);
         string[] different =
         [
             .. ours.Keys.Cast<string>().Union(theirs.Keys.Cast<string>())
                 .Where(key => !Equals(ours[key], theirs[key]) && !Harmless.Any(Normalize(key).Contains)),
         ];
         return different.Any(key => Place.Contains(Normalize(key))) ? (false, null) : (true, different.FirstOrDefault());
+    }
 
-        DbConnectionStringBuilder Parse(string text)
-        {
-            DbConnectionStringBuilder settings = DbProviderFactories.GetFactory(connection)!.CreateConnectionStringBuilder()!;
-            settings.ConnectionString = text;
-            return settings;
-        }
+    public static DbConnectionStringBuilder Parse(DbConnection ofDriver, string text)
+    {
+        DbConnectionStringBuilder settings = DbProviderFactories.GetFactory(ofDriver)!.CreateConnectionStringBuilder()!;
+        settings.ConnectionString = text;
+        return settings;
     }
 
     private static string Normalize(string key) => key.Replace(" ", "", StringComparison.Ordinal).ToUpperInvariant();

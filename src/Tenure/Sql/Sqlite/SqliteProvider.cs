@@ -25,6 +25,13 @@ internal sealed class SqliteProvider : SqlProvider
 
     public override (string Condition, string Name) AnyTableQuery => ("\"rootpage\" IS NOT NULL", "name");
 
+    /// <remarks>The table stays, because a migrator that is alive would fail to release its lock without it.</remarks>
+    public override string DropMigrationLock => """
+        CREATE TABLE IF NOT EXISTS "__EFMigrationsLock" (
+            "Id" INTEGER NOT NULL CONSTRAINT "PK___EFMigrationsLock" PRIMARY KEY, "Timestamp" TEXT NOT NULL);
+        DELETE FROM "__EFMigrationsLock"
+        """;
+
     public override SqlGuards Guards => new SqliteGuards();
 
     public static string SchemaOf(string table) => table.Split('.') is [var schema, _] ? schema : "main";
