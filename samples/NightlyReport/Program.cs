@@ -13,7 +13,11 @@ builder.Services.AddDbContext<Shop>(options => options.UseSqlite("Data Source=sh
 
 builder.Services.AddTenure<Shop>("shop")
     .MigrateAtStartup()
-    .SeedAtStartup<Shop>("tenants", version: "1", (shop, token) => shop.AddRangeAsync([new Tenant("acme"), new Tenant("globex")], token))
+    .SeedAtStartup<Shop>("tenants", version: "1", async (shop, token) =>
+    {
+        shop.AddRange(new Tenant("acme"), new Tenant("globex"));
+        await shop.SaveChangesAsync(token);
+    })
     .UseTenants<Shop>((shop, token) => shop.Tenants.Select(tenant => tenant.Id).ToListAsync(token))
     .AddAtomicTenantJob<ReportWriter>("report", "@every 5s", (job, tenant, tick, token) => job.WriteAsync(tenant, tick.Time, token),
         options => options.Missed = MissedTicks.Latest);   // remove this for real nights, so that the job catches up after an outage

@@ -123,7 +123,7 @@ internal sealed class HostedApplication
         // The application's filters follow, and may need a context too.
         election.AddRunFilter((run, next) =>
         {
-            if (run.Tenant is { } tenant) Tenants?.Enter?.Invoke(run.Services, tenant);
+            if (run.Tenant is { } tenant) Tenants?.EnterRun(run.Services, tenant);
             return next(run);
         });
         foreach (Action<LeaderElectionBuilder> setup in _setups) setup(election);

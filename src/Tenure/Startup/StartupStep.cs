@@ -69,6 +69,9 @@ internal abstract class StartupStep
     /// <summary>Runs the user's code, unless the version has succeeded meanwhile, and stores its success.</summary>
     public abstract Task<WorkOutcome> ExecuteAsync(StepAttempt attempt);
 
+    /// <summary>Runs on each replica before its next step, whichever replica has run this one.</summary>
+    public virtual Task OnSucceededAsync(HostedElection hosted, CancellationToken cancellationToken) => Task.CompletedTask;
+
     private static bool IsVersion(string text)
     {
         byte[] stored = Encoding.UTF8.GetBytes(text);

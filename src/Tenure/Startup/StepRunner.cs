@@ -48,6 +48,8 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
 
                 hosted.Logger.StepInterrupted(step.Owner, step.Name);
             }
+
+            await step.OnSucceededAsync(hosted, stopping);
         }
         catch (Exception exception) when (exception is not StartupStepException)
         {

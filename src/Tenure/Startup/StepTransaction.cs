@@ -69,14 +69,14 @@ internal sealed class StepTransaction : IEffect
         // The step's own transaction begins before its work.
         if (!_isWorking) return;
         string problem = $"its startup step '{_step.Name}' has a second transaction, with {writer}, which the step's failure "
-            + "does not roll back. Write in the step's transaction. If the write is meant to repeat, use RunAtStartup";
+            + "does not roll back. Write in the step's transaction. If the write is meant to repeat, use RunAtStartup, and save in it";
         if (Hosted.WorkServices.Unprotected.Report((_step, writer), problem) is { } refusal) throw _refusal = refusal;
     }
 
     /// <summary>Returns the error for a write that could not have one effect. The step fails even if it catches this.</summary>
     public InvalidOperationException Refuse(string problem, string hint = "") => _refusal = new(
         $"{problem}, so it could not have one effect. Write only in the transaction of {Method}, or use RunAtStartup if the step "
-        + $"can continue after a crash at any point: see docs/library/startup.md.{hint}");
+        + $"can continue after a crash at any point, and let it save by itself: see docs/library/startup.md.{hint}");
 
     private async Task RunWorkAsync(Func<Task> work)
     {

@@ -217,7 +217,7 @@ internal sealed class TickAttempt : IEffect
         string fix = (_hasClaimed, _hasCommitted) switch
         {
             (false, _) => "Write inside ExecuteOnceAsync, or call ClaimOnceAsync first. If the job is safe to repeat, "
-                + "write during ExecuteFencedAsync, or use AddTenure's AddJob, where its own transactions are fenced",
+                + "write during ExecuteFencedAsync, or use AddTenure's AddJob, where it saves by itself and is fenced",
             (true, false) => "Write inside ExecuteOnceAsync with its context, or let this one join with SetDbConnection and "
                 + "UseTransaction, as all scopes do in AddTenure's AddAtomicJob. If the write is meant to repeat, call "
                 + "ExecuteFencedAsync inside ExecuteUnfencedAsync",

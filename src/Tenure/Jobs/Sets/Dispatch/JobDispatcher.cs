@@ -149,7 +149,7 @@ internal sealed partial class JobDispatcher
     /// <param name="stopping">No tick starts after this. The present runs may go on for the drain timeout.</param>
     public Task RunAsync(CancellationToken stopping) => Runtime.Run(async () =>
     {
-        Journal.Started(GetJobs().Select(job => job.Definition), _sources.Count, _disabledSources, _options.MaxConcurrentRuns);
+        Journal.Started(GetJobs().Select(job => job.Definition), _sources.Count, _disabledSources, FitSlotsToPool());
         Set.Peers?.Join();
         foreach (ScheduleList source in _sources) source.Start(stopping);
         await using CancellationTokenRegistration stopped = stopping.Register(() => _stopping.TrySetResult());
