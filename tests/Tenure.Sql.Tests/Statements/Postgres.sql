@@ -163,6 +163,7 @@ UNLISTEN *
 SELECT pg_backend_pid()
 
 -- PostgresElectionTables Create
+DO $tenure$ BEGIN
 CREATE TABLE IF NOT EXISTS "the_schema"."the_table" (
     election text PRIMARY KEY,
     token bigint NOT NULL,
@@ -170,13 +171,20 @@ CREATE TABLE IF NOT EXISTS "the_schema"."the_table" (
     lease_id uuid,
     expires timestamptz NOT NULL
 );
+EXECUTE (SELECT concat('REVOKE ALL ON ' || E'"the_schema"."the_table"' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
+    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'"the_schema"."the_table"', 'SELECT, INSERT, UPDATE, DELETE'));
+END $tenure$;
+DO $tenure$ BEGIN
 CREATE TABLE IF NOT EXISTS "the_schema"."the_table_record" (
     election text,
     key text,
     version bigint NOT NULL,
     content bytea NOT NULL,
     PRIMARY KEY (election, key)
-)
+);
+EXECUTE (SELECT concat('REVOKE ALL ON ' || E'"the_schema"."the_table_record"' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
+    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'"the_schema"."the_table_record"', 'SELECT, INSERT, UPDATE, DELETE'));
+END $tenure$
 
 -- PostgresElectionTables Grant
 GRANT SELECT, INSERT, UPDATE ON "the_schema"."the_table", "the_schema"."the_table_record" TO the_user
@@ -188,7 +196,7 @@ ANALYZE the_name
 -- PostgresFenceTable AddJob
 SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
     CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true);
-INSERT INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0) ON CONFLICT DO NOTHING;
+INSERT INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0) ON CONFLICT (scope) DO NOTHING;
 COMMIT
 
 -- PostgresFenceTable CannotRaise
@@ -212,6 +220,8 @@ SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', 
 DO $$ BEGIN IF has_table_privilege(to_regclass('the_name'), 'INSERT') IS NOT TRUE
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
+EXECUTE (SELECT concat('REVOKE ALL ON ' || E'the_name' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
+    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'the_name', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$
 
 -- PostgresFenceTable End
@@ -303,6 +313,8 @@ the_name
 DO $$ BEGIN IF has_table_privilege(to_regclass('the_name'), 'INSERT') IS NOT TRUE
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
+EXECUTE (SELECT concat('REVOKE ALL ON ' || E'the_name' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
+    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'the_name', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$;
 INSERT INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0) ON CONFLICT DO NOTHING;
 ANALYZE the_name
@@ -538,12 +550,12 @@ $statements$, '<tenure fences>', fences), '<quoted tenure fences>', replace(fenc
 END IF; END $restore$;
 
 -- PostgresPartitionStatements Add
-INSERT INTO the_table (scope, format, number, token) SELECT scope, 1, number, token FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) ON CONFLICT DO NOTHING
+INSERT INTO the_table (scope, format, number, token) SELECT scope, 1, number, token FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) ON CONFLICT (scope) DO NOTHING
 
 -- PostgresPartitionStatements Create
 SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
     CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true);
-INSERT INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) ON CONFLICT DO NOTHING;
+INSERT INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) ON CONFLICT (scope) DO NOTHING;
 COMMIT
 
 -- PostgresPartitionStatements List
@@ -578,7 +590,7 @@ WITH provisioned AS MATERIALIZED (
     ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END RETURNING scope, tableoid
 ), members AS (
     INSERT INTO the_table (scope, format, number) SELECT @scope || '#' || scope, 1, 0 FROM raised
-    WHERE (SELECT true FROM the_table WHERE scope = @scope || '#' || raised.scope) IS NULL ON CONFLICT DO NOTHING
+    WHERE (SELECT true FROM the_table WHERE scope = @scope || '#' || raised.scope) IS NULL ON CONFLICT (scope) DO NOTHING
 )
 SELECT scope FROM raised AS fence WHERE CASE WHEN (SELECT count(*) FROM raised) > 0 THEN NOT hashtext(fence.tableoid || '.' || fence.scope)::oid IN (SELECT classid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2) END
 
@@ -613,10 +625,14 @@ SELECT CAST('The work of ExecuteOnceAsync must not commit' || left(CAST(random()
 DO $$ BEGIN IF has_table_privilege(to_regclass('the_fences_position'), 'INSERT') IS NOT TRUE
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS the_fences_position (scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind));
+EXECUTE (SELECT concat('REVOKE ALL ON ' || E'the_fences_position' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
+    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'the_fences_position', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$;
 DO $$ BEGIN IF has_table_privilege(to_regclass('the_fences_log'), 'INSERT') IS NOT TRUE
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS the_fences_log (scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number));
+EXECUTE (SELECT concat('REVOKE ALL ON ' || E'the_fences_log' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
+    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'the_fences_log', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$
 
 -- PostgresPositionTables CurrentUser

@@ -17,7 +17,10 @@ internal sealed class PostgresElectionTables(string schema, string table) : IEle
 
     public IReadOnlyList<string> Names { get; } = [$"{schema}.{table}", $"{schema}.{table}{RecordSuffix}"];
 
-    public string Create => $"{CreateElections(_elections)};\n{CreateRecords(_records)}";
+    public string Create => $"""
+        {PostgresSchemaStatements.CreateClosed(CreateElections(_elections), _elections)};
+        {PostgresSchemaStatements.CreateClosed(CreateRecords(_records), _records)}
+        """;
 
     public string Grant(string user) => $"GRANT SELECT, INSERT, UPDATE ON {_elections}, {_records} TO {user}";
 

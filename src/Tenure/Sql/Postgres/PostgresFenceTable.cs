@@ -66,9 +66,10 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
         COMMIT
         """;
 
+    /// <remarks>Each insertion names the key, so it fails until a restore has loaded the rows and added that key.</remarks>
     public override string AddJob => $"""
         SELECT {RaiseSettings};
-        INSERT INTO {Name} {JobRows} ON CONFLICT DO NOTHING;
+        INSERT INTO {Name} {JobRows} ON CONFLICT (scope) DO NOTHING;
         COMMIT
         """;
 

@@ -20,11 +20,11 @@ internal sealed class PostgresPartitionStatements(string table) : PartitionState
 
     public override string Create => $"""
         SELECT {PostgresFenceTable.RaiseSettings};
-        INSERT INTO {Table} {NewRows} ON CONFLICT DO NOTHING;
+        INSERT INTO {Table} {NewRows} ON CONFLICT (scope) DO NOTHING;
         COMMIT
         """;
 
-    public override string Add => $"INSERT INTO {Table} {NewRowsWithTokens} ON CONFLICT DO NOTHING";
+    public override string Add => $"INSERT INTO {Table} {NewRowsWithTokens} ON CONFLICT (scope) DO NOTHING";
 
     /// <remarks>
     /// The rows are locked, so it inserts none. It takes no advisory locks: a few batches at once would fill the server's
@@ -61,7 +61,7 @@ internal sealed class PostgresPartitionStatements(string table) : PartitionState
             WHERE fence.number < excluded.number AND {PostgresFenceTable.IsWhole} RETURNING scope, tableoid
         ), members AS (
             INSERT INTO {Table} (scope, format, number) SELECT @scope || '#' || scope, {FenceRow.CurrentFormat}, 0 FROM raised
-            WHERE (SELECT true FROM {Table} WHERE scope = @scope || '#' || raised.scope) IS NULL ON CONFLICT DO NOTHING
+            WHERE (SELECT true FROM {Table} WHERE scope = @scope || '#' || raised.scope) IS NULL ON CONFLICT (scope) DO NOTHING
         )
         SELECT scope FROM raised AS fence WHERE CASE WHEN (SELECT count(*) FROM raised) > 0 THEN NOT {IsMarked} END
         """;
