@@ -14,6 +14,7 @@ internal sealed class ElectionClient : IDisposable
     private readonly CancellationTokenSource _closing = new();
     private readonly bool _listens;
     private readonly bool _createsTable;
+    private readonly SeenTables _seen;
     private readonly ElectionContext _context;
     private int _hasLoggedPooler;
 
@@ -23,6 +24,7 @@ internal sealed class ElectionClient : IDisposable
         Settings = context.Family.Share(() => new ClientSettings(context, options));
         _listens = options.Listen;
         _createsTable = options.CreateTable;
+        _seen = SeenTables.Of(context);
         _context = context;
         AttemptTimeout = options.AttemptTimeout;
         _shared = SharedConnections.Join(options, this);
@@ -41,6 +43,9 @@ internal sealed class ElectionClient : IDisposable
 
     public PostgresErrors Errors(PostgresTable table) => new(Settings.Place, table, _createsTable);
 
+    /// <summary>The schema does not count: while a restore has not created it yet, the search path selects another.</summary>
+    public bool HasSeen(PostgresTable table) => _seen.ContainsKey(table.Name);
+
     /// <summary>Creates a request that waits for a connection as long as the connection string's <c>Timeout</c> says.</summary>
     public Request NewRequest(
         Statement statement, string[] values, Func<NpgsqlDataReader, object> read, CancellationToken cancellationToken) =>
@@ -58,9 +63,17 @@ internal sealed class ElectionClient : IDisposable
     /// <exception cref="LeaderElectionException">The request failed.</exception>
     public async Task<object?> ExecuteAsync(PostgresTable table, Request request)
     {
+        // By the time of a failure, another request may have created the table.
+        bool awaitsRestore = _seen.WaitsFor(table.Name);
         try
         {
-            return await _shared.Pool.ExecuteAsync(request);
+            object? result = await _shared.Pool.ExecuteAsync(request);
+            if (!HasSeen(table) && request.Statement.Text.Contains(table.QuotedName, StringComparison.Ordinal)) _seen[table.Name] = null;
+            return result;
+        }
+        catch (PostgresException exception) when (awaitsRestore && Errors(table).IsIncomplete(exception))
+        {
+            throw new AwaitedTableException($"{Settings.Place}: {SeenTables.Advice(table.QuotedName)}", exception);
         }
         catch (PostgresException exception) when (exception.SqlState == PostgresErrorCodes.UndefinedTable
             && _createsTable && request.Statement.Kind != StatementKind.Single)
@@ -82,13 +95,14 @@ internal sealed class ElectionClient : IDisposable
 
     /// <summary>Whether a request failed only because its table is missing, which a write will create.</summary>
     public bool IsCreatedOnDemand(LeaderElectionException failure) =>
-        _createsTable && PostgresErrors.HasState(failure, PostgresErrorCodes.UndefinedTable);
+        _createsTable && failure is not AwaitedTableException && PostgresErrors.HasState(failure, PostgresErrorCodes.UndefinedTable);
 
     public async Task CreateAsync(PostgresTable table, CancellationToken cancellationToken)
     {
         try
         {
-            Statement create = new(table.Create, StatementKind.Single) { SharesResult = true };
+            string text = PostgresSchemaStatements.CreateClosed(table.Create, table.QuotedName);
+            Statement create = new(text, StatementKind.Single) { SharesResult = true };
             await ExecuteAsync(table, NewRequest(create, [], _ => true, cancellationToken));
         }
         catch (LeaderElectionException exception) when (PostgresErrors.HasState(
@@ -139,4 +153,7 @@ internal sealed class ElectionClient : IDisposable
     {
         if (Interlocked.Exchange(ref _hasLoggedPooler, 1) == 0) _context.OncePerHost(_context.Log).NothingToHear();
     }
+
+    private sealed class AwaitedTableException(string message, Exception cause)
+        : LeaderElectionException(message, isTransient: true, cause);
 }

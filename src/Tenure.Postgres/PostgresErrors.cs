@@ -79,13 +79,15 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
         _ => Error(OneLine(exception), false, exception),
     };
 
+    /// <summary>Whether the table is missing, or the primary key of <c>ON CONFLICT</c>, which a restore adds last.</summary>
+    public bool IsIncomplete(PostgresException refused) =>
+        refused.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidColumnReference && !IsAboutFences(refused);
+
     private string WrongTable => $"{table.QuotedName} is not the table that this statement creates: {table.CreateInOneLine}";
 
     private LeaderElectionException Refusal(PostgresException refused)
     {
-        // PostgreSQL writes the names in lower case.
-        bool isAboutFences = table.Fences is { } fences
-            && refused.MessageText.Contains($"\"{fences}\"", StringComparison.OrdinalIgnoreCase);
+        bool isAboutFences = IsAboutFences(refused);
         if (refused.SqlState == PostgresErrorCodes.UndefinedTable && createsTable && !isAboutFences)
             return Error(
                 $"{refused.MessageText} ({refused.SqlState}); it was dropped, and the next campaign creates it again",
@@ -115,6 +117,10 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
             && !IsFinalWordOfPooler(refused);
         return Error($"{refused.MessageText} ({refused.SqlState}){rule}", isTransient, refused);
     }
+
+    /// <summary>PostgreSQL writes the names in lower case.</summary>
+    private bool IsAboutFences(PostgresException refused) =>
+        table.Fences is { } fences && refused.MessageText.Contains($"\"{fences}\"", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsFinalWordOfPooler(PostgresException refused) =>
         refused.SqlState == PostgresErrorCodes.ProtocolViolation

@@ -96,11 +96,10 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
     {
         RecordTable table = await LocateAsync(cancellationToken);
         // Each leader looks for a group's record. A missing table must not fill the server's log with errors.
-        if (options.CreateTable && !table.WasFound)
+        if (options.CreateTable && !client.HasSeen(table))
         {
             Request find = client.NewRequest(FindTable, [table.QuotedName], row => row.GetBoolean(0), cancellationToken);
             if (await client.ExecuteAsync(table, find) is false) return null;
-            table.WasFound = true;
         }
 
         Request request = client.NewRequest(read(table), values, parse, cancellationToken);

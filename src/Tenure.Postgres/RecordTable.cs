@@ -24,9 +24,6 @@ internal sealed class RecordTable(ElectionTable elections)
 
     public override string Create => PostgresElectionTables.CreateRecords(QuotedName);
 
-    /// <summary>Whether a request has found the table.</summary>
-    public bool WasFound { get; set; }
-
     /// <summary>Cuts off each content one byte after <see cref="MaxSmallContent"/>.</summary>
     public Statement ReadSmall =>
         field ??= Select($"substr(content, 1, {MaxSmallContent + 1})", Batch, StatementKind.Read) with

@@ -64,17 +64,15 @@ public sealed class RecoveryTests(SharedPostgres shared) : PostgresTestBase(shar
         second.Token.ShouldBeGreaterThan(first.Token);
     }
 
-    [SkippableTheory]
-    [InlineData("DROP TABLE tenure_election")]
-    [InlineData("DELETE FROM tenure_election")]
+    [SkippableFact]
     [Trait("Category", "Liveness")]
-    public async Task After_its_row_is_lost_a_leader_steps_down_and_leads_again_with_a_higher_token(string accident)
+    public async Task After_its_row_is_lost_a_leader_steps_down_and_leads_again_with_a_higher_token()
     {
         using LineLog events = new();
         LeaderElection candidate = NewCandidate(postgres => postgres.AttemptTimeout = Deadline, events: events);
         Leadership first = await CampaignAsync(candidate);
 
-        await SqlAsync(accident);
+        await SqlAsync("DELETE FROM tenure_election");
 
         await LostAsync(first);
         await first.DisposeAsync();
@@ -95,7 +93,7 @@ public sealed class RecoveryTests(SharedPostgres shared) : PostgresTestBase(shar
         await UntilAsync("it waits", async () => await SessionsAsync("count(*)", "query LIKE 'LISTEN%'") is 1L);
 
         long start = Stopwatch.GetTimestamp();
-        await SqlAsync("DROP TABLE tenure_election");
+        await SqlAsync("DELETE FROM tenure_election");
 
         await using Leadership leadership = await campaign;
         Stopwatch.GetElapsedTime(start).ShouldBeGreaterThan(Lease);

@@ -112,6 +112,9 @@ public sealed class LeaderElectionOptions : IOptionTable
     /// <summary>Whether the host is a developer's, where the sudden end of a process says nothing about its work.</summary>
     internal bool IsInDevelopment { get; set; }
 
+    /// <summary>Null without a host. All candidates of a registration share it, also the seats of a group.</summary>
+    internal SeenTables? Seen { get; set; }
+
     internal bool IsDebugged => DebugMark.IsIn(_name);
 
     /// <summary>The duration that a backend requests. It follows from the name, by which other candidates judge the lease.</summary>

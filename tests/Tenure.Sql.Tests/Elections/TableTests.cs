@@ -75,7 +75,7 @@ public abstract class TableTests(Database database) : ElectionTestBase
 
     [SkippableFact]
     [Trait("Category", "Liveness")]
-    public async Task A_leader_whose_table_is_dropped_steps_down_and_the_next_token_is_higher()
+    public async Task A_leader_whose_table_is_dropped_steps_down_and_leaves_the_creation_to_a_new_candidate()
     {
         LeaderElection candidate = await CandidateAsync(lease: Lease * 2);
         await using Leadership first = await CampaignAsync(candidate);
@@ -83,8 +83,30 @@ public abstract class TableTests(Database database) : ElectionTestBase
         await ExecuteAsync($"DROP TABLE {Table}");
 
         await LostAsync(first);
-        await using Leadership second = await CampaignAsync(candidate);
+        (await Should.ThrowAsync<LeaderElectionException>(candidate.GetLeaderAsync().AsTask())).Message.ShouldContain("waits for its");
+        await using Leadership second = await CampaignAsync(await CandidateAsync());
         second.Token.ShouldBeGreaterThan(first.Token);
+    }
+
+    /// <summary>A dump creates the table, and fills it a moment later.</summary>
+    [SkippableFact]
+    public async Task A_row_does_not_count_as_missing_when_its_table_has_just_returned()
+    {
+        await (await CampaignAsync(await CandidateAsync())).DisposeAsync();
+        LeaderElection observer = await CandidateAsync();
+        await observer.GetLeaderAsync();
+        await ExecuteAsync($"DROP TABLE {Table}");
+        await Should.ThrowAsync<LeaderElectionException>(observer.GetLeaderAsync().AsTask());
+
+        await ExecuteAsync(SqlProviders.Of(database.Dialect).Records(Table).Create);
+
+        await Should.ThrowAsync<LeaderElectionException>(observer.GetLeaderAsync().AsTask());
+        await Eventually.IsTrueAsync("the wait ends", async token =>
+        {
+            Task read = observer.GetLeaderAsync(token).AsTask();
+            await read.SuppressThrowing();
+            return read.IsCompletedSuccessfully;
+        });
     }
 
     [SkippableFact]

@@ -16,6 +16,7 @@ internal sealed class SqlRecord(
 
     private static readonly Statement Create = new("", StatementKind.Single);
 
+    private readonly SeenTables? _seen = sender is null ? null : SeenTables.Of(sender);
     private readonly string _id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 
     /// <summary>The record of a lease has one for its candidate's whole life.</summary>
@@ -32,7 +33,9 @@ internal sealed class SqlRecord(
     {
         try
         {
-            return (VersionedContent?)await SendAsync(table.Reads, new(_id), (open, rows) => RowsOf(open).Read(rows), cancellationToken);
+            object? found = await SendAsync(table.Reads, new(_id), (open, rows) => RowsOf(open).Read(rows), cancellationToken);
+            if (found is null && _seen?.MayBeFilling(sender!.Runtime.Time) == true) throw new IOException(SeenTables.Advice(table.Name));
+            return (VersionedContent?)found;
         }
         catch (DbException exception) when (IsMissing(exception))
         {
@@ -107,9 +110,18 @@ internal sealed class SqlRecord(
         Statement statement, RecordRow row, Func<DbConnection, RecordRow[], object?[]> execute, CancellationToken cancellationToken)
     {
         using ReservedConnection.Reservation reserved = connection.Reserve(table);
+        // By the time of a failure, another request may have created the table.
+        bool awaitsRestore = _seen?.WaitsFor(table.Name) == true;
         try
         {
-            return await reserved.Pool.RepeatWhileSkippedAsync(SendOnceAsync, options.AttemptTimeout, cancellationToken);
+            object? result = await reserved.Pool.RepeatWhileSkippedAsync(SendOnceAsync, options.AttemptTimeout, cancellationToken);
+            if (row.Id is not null) _seen?.TryAdd(table.Name, null);
+            return result;
+        }
+        catch (DbException exception) when (awaitsRestore && IsMissing(exception))
+        {
+            _seen!.OnVanished();
+            throw new IOException(SeenTables.Advice(table.Name));
         }
         catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.Denied)
         {

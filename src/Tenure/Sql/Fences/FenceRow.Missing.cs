@@ -18,7 +18,7 @@ internal sealed partial class FenceRow
     }
 
     /// <summary>Returns false if the options forbid it.</summary>
-    /// <exception cref="FenceException">The database is a replica, or this user may not create tables.</exception>
+    /// <exception cref="FenceException">The database is a replica, is being restored, or this user may not create tables.</exception>
     public async Task<bool> TryCreateTablesAsync(CancellationToken cancellationToken)
     {
         if (!table.CreatesTables) return false;
@@ -27,6 +27,7 @@ internal sealed partial class FenceRow
         await Rollback.OrCloseAsync(await connection.BeginTransactionAsync(cancellationToken), connection);
         if (await CannotRaiseAsync(cancellationToken) == true)
             throw new FenceException(FenceProblem.Denied, $"The database '{Database}' is read-only: connect to its primary.");
+        await ThrowIfVanishedAsync(table.Name, cancellationToken);
         try
         {
             // MySQL commits each table, so the one whose absence is noticed comes last.
@@ -36,6 +37,29 @@ internal sealed partial class FenceRow
         catch (DbException exception) when (Classify(exception) == SqlErrorKind.Denied)
         {
             throw MayNotCreate();
+        }
+    }
+
+    /// <summary>Remembers that this database has a table. It sends a query only the first time.</summary>
+    public async Task RememberAsync(string name, DbTransaction? transaction, CancellationToken cancellationToken)
+    {
+        if (table.Seen is not { } seen || seen.ContainsKey(SeenKey(name)) || Provider.IsTemporary(connection)) return;
+        seen[SeenKey(name)] = await ReadSessionAsync(transaction, cancellationToken);
+    }
+
+    /// <summary>A session that has chosen another schema may be a new tenant's.</summary>
+    public async Task ThrowIfVanishedAsync(string name, CancellationToken cancellationToken)
+    {
+        if (table.Seen is null || !table.Seen.TryGetValue(SeenKey(name), out string? session)) return;
+        if (session != await ReadSessionAsync(transaction: null, cancellationToken)) return;
+        try
+        {
+            // Another run may have created the table, and seen it first, since the caller has missed it.
+            await connection.ReadValueAsync($"SELECT 1 FROM {name} WHERE 1 = 0", transaction: null, cancellationToken);
+        }
+        catch (DbException exception) when (Classify(exception) == SqlErrorKind.NoTable)
+        {
+            throw new FenceException(FenceProblem.Busy, $"In the database '{Database}', {SeenTables.Advice(name)}.");
         }
     }
 
@@ -147,11 +171,13 @@ internal sealed partial class FenceRow
         {
             await using DbCommand read = JobSet is null ? Command(table.Read) : JobCommand(table.ReadJob);
             (FenceStatus status, bool isMember, _) = await ReadAsync(read, cancellationToken);
+            await RememberAsync(table.Name, open, cancellationToken);
             return (status, isMember);
         }
         catch (FenceException missing) when (missing.Problem == FenceProblem.NotProvisioned)
         {
             if (missing.InnerException is not null && !await TryCreateTablesAsync(cancellationToken)) throw;
+            await RememberAsync(table.Name, open, cancellationToken);
             return (null, false);
         }
         catch (FenceException denied) when (denied.Problem == FenceProblem.Denied && table.CreatesTables)
@@ -159,6 +185,11 @@ internal sealed partial class FenceRow
             throw MayNotCreate();
         }
     }
+
+    private string SeenKey(string name) => $"{name} {connection.Database} {connection.ConnectionString}";
+
+    private async Task<string?> ReadSessionAsync(DbTransaction? transaction, CancellationToken cancellationToken) =>
+        Provider.SessionIdentity is { } query ? await connection.ReadValueAsync(query, transaction, cancellationToken) as string : null;
 
     private string DescribeMissing(bool isTable) => isTable && !table.CreatesTables
         ? $"The database '{Database}' has no table {table.Name}, and TenureOptions.CreateTables is false: {WaysToCreate}."

@@ -48,6 +48,9 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// <summary>Those of the fence that uses this object, if any. A registration may still change them.</summary>
     public SqlFenceOptions? Options { get; set; }
 
+    /// <inheritdoc cref="SqlFence.Seen"/>
+    public SeenTables? Seen { get; set; }
+
     public bool AddsRows => Options is { AddsRows: true } && Partitions.Add is not null;
 
     public bool CreatesTables => AddsRows && Options!.CreatesTables;

@@ -20,6 +20,9 @@ public sealed partial class SqlFence
 
     internal bool AddsRows => _options.AddsRows;
 
+    /// <summary>Null if the fence creates its tables whenever they are missing.</summary>
+    internal SeenTables? Seen { get; set; }
+
     private FenceRowKind RowKind => IsGroup ? FenceRowKind.Partition : FenceRowKind.Election;
 
     /// <summary>Returns the row that checks a token.</summary>
@@ -70,6 +73,7 @@ public sealed partial class SqlFence
         FenceTable table = provider.Fences(_options.Table, IsGroup || sharesSessions, poolKeepsMarks);
         table.Dumps = Dumps.For(provider);
         table.Options = _options;
+        table.Seen = Seen;
         return cache = table;
     }
 }

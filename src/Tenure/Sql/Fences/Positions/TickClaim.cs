@@ -74,6 +74,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             {
                 Outcome outcome = await TryClaimAsync(transaction, cancellationToken);
                 if (outcome == Outcome.Conflict) continue;
+                await row.RememberAsync(row.Table.Positions.PositionName, transaction, cancellationToken);
                 isStored = outcome == Outcome.Stored;
                 return isStored ? transaction : null;
             }
@@ -89,6 +90,9 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             {
                 if (!isStored) await Rollback.OrCloseAsync(transaction, row.Connection);
             }
+
+            if (row.Classify(unusable) == SqlErrorKind.NoTable)
+                await row.ThrowIfVanishedAsync(row.Table.Positions.PositionName, cancellationToken);
 
             // The fence exists, so an earlier version has provisioned it without these tables.
             if (hasTriedToCreate || row.Table is { AddsRows: true, CreatesTables: false })
