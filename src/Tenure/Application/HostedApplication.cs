@@ -2,6 +2,7 @@ using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Tenure.Jobs;
+using Tenure.Startup;
 
 namespace Tenure.Application;
 
@@ -24,6 +25,8 @@ internal sealed class HostedApplication
         Database = new(name);
         Own = Election(name);
         services.AddKeyedSingleton(name, (host, _) => DefaultBackend.Choose(host, Checked(host)));
+        services.AddKeyedSingleton(name, (host, _) => CreateCheck(host));
+        StartupService.AddTo(services.AddSingleton(host => host.GetRequiredKeyedService<ApplicationCheck>(name)));
         GuardRefusals.Watch();
     }
 
@@ -113,10 +116,9 @@ internal sealed class HostedApplication
         if (_elections.TryGetValue(name, out LeaderElectionBuilder? election)) return election;
         _elections[name] = election = _addElection(name)
             .UseBuiltInBackend((host, context) => host.GetRequiredKeyedService<BackendFactory>(Name)(context));
-        // A later call may make the election a group.
-        Services.AddKeyedSingleton(name, (_, _) => election.IsGroup
-            ? SqlFence.ForGroup(name, Options.Fence)
-            : new(name, Options.Fence) { ServesJobs = election.Registration.Workload is JobSetWorkload });
+        election.CreatesTables = () => Options.CreateTables;
+        Services.AddKeyedSingleton<WorkloadGate>(name, (host, _) => host.GetRequiredKeyedService<ApplicationCheck>(Name).WaitAsync);
+        Services.AddKeyedSingleton(name, (host, _) => CreateFence(host, election));
         Services.AddSingleton(host => host.GetRequiredKeyedService<SqlFence>(name).Dumps);
         election.WithFence(host => Checked(host).Database.CreateFence(host, host.GetRequiredKeyedService<SqlFence>(name), Options.Fence));
         election.JoinApplication(contexts => new ConnectionBinding(contexts));
@@ -128,6 +130,35 @@ internal sealed class HostedApplication
         });
         foreach (Action<LeaderElectionBuilder> setup in _setups) setup(election);
         return election;
+    }
+
+    /// <summary>Only now is it known whether the election is a group.</summary>
+    private SqlFence CreateFence(IServiceProvider host, LeaderElectionBuilder election)
+    {
+        SqlFence fence = election.IsGroup
+            ? SqlFence.ForGroup(election.Name, Options.Fence)
+            : new(election.Name, Options.Fence) { ServesJobs = election.Registration.Workload is JobSetWorkload };
+        // Developers and tests drop a database to get an empty one.
+        if (!host.IsDevelopment() && host.GetService<BackendOverride>() is null) fence.Seen = new(waits: true);
+        return fence;
+    }
+
+    private ApplicationCheck CreateCheck(IServiceProvider host)
+    {
+        // Otherwise the first of the two would keep the name, whichever of them is then corrected.
+        foreach (HostedApplication other in host.GetServices<HostedApplication>().Except([this]))
+        {
+            if (_uses.Keys.FirstOrDefault(other._uses.ContainsKey) is not { } name) continue;
+            string problem = $"{this} and {other} both use the name '{name}': give one of them another name.";
+            throw new BrokenOptionsException(Name, typeof(TenureOptions), [problem]);
+        }
+
+        IEnumerable<string> formerNames = Options.Jobs.Jobs.Values.Select(job => Options.Jobs.OptionsOf(job).FormerName).OfType<string>();
+        return new(host.GetRequiredKeyedService<HostedElection>(Name), _uses.Keys.Concat(formerNames).ToHashSet())
+        {
+            AllowsDevelopment = Options.AllowDevelopment,
+            FormerApplications = Options.FormerApplications,
+        };
     }
 
     /// <summary>Checks what only all modules together can show. A test host may override an option of the application.</summary>

@@ -31,6 +31,18 @@ public sealed class TenureOptions
     /// </summary>
     public bool FailedJobsDegradeHealth { get; set; }
 
+    /// <summary>
+    /// Whether a host in the environment Development may use a database that a host in another environment has used; by default
+    /// false. Set it only for a database of your own, such as a copy.
+    /// </summary>
+    public bool AllowDevelopment { get; set; }
+
+    /// <summary>
+    /// The applications from which jobs or works have moved to this one, or its own former name; by default none. Both sides may use
+    /// those names until this application starts without the entry.
+    /// </summary>
+    public ICollection<string> FormerApplications { get; } = [];
+
     /// <summary>The table of the fences, and whether only tenants have databases.</summary>
     public SqlFenceOptions Fence { get; } = new() { AddsRows = true, CreatesTables = true };
 

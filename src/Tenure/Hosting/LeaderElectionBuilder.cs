@@ -33,6 +33,9 @@ public sealed partial class LeaderElectionBuilder
 
     internal Registration Registration { get; private set; }
 
+    /// <summary>Returns the default of a SQL backend's <c>CreateTable</c>, once the container has been built.</summary>
+    internal Func<bool> CreatesTables { get; set; } = () => true;
+
     /// <summary>Whether the host is a member of a group of this name. It is final only when the container has been built.</summary>
     public bool IsGroup => Registration.HasPartitions;
 

@@ -59,6 +59,7 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
             if (_startup is not null && !await _startup.WaitAsync(stopping.Token)) return;
             // After a failed start, the host disposes of its services, and an error about them would hide the real one.
             stopping.Token.ThrowIfCancellationRequested();
+            if (hosted.Services.GetKeyedService<WorkloadGate>(hosted.Name) is { } gate) await gate(hosted, stopping.Token);
             _servers.Start(stoppingToken);
             hosted.Services.GetService<WorkloadWatch>()?.Invoke(hosted, stoppingToken);
             await workload.RunAsync(hosted, stopping.Token);

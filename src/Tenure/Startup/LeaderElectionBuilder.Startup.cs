@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Tenure.Startup;
 
 namespace Tenure;
@@ -79,10 +78,7 @@ public sealed partial class LeaderElectionBuilder
         if (earlier.Any(other => other.Election == step.Election))
             throw new ArgumentException($"The startup step '{step.Name}' was added to '{Name}' before. Give each step its own name.");
         Update(Registration with { HasSiblings = true });
-        Services.AddSingleton(step);
-        if (earlier.Length > 0) return this;
-        Services.AddSingleton(provider => new StartupService(provider));
-        Services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => provider.GetRequiredService<StartupService>()));
+        StartupService.AddTo(Services.AddSingleton(step));
         return this;
     }
 }

@@ -25,4 +25,8 @@ internal static partial class StartupLogMessages
     [LoggerMessage(565, LogLevel.Information,
         "Election '{Election}': the startup step '{Step}' does not run, because this process only generates OpenAPI documents")]
     public static partial void StepSkipped(this ILogger logger, string election, string step);
+
+    [LoggerMessage(610, LogLevel.Warning,
+        "Election '{Election}': cannot check whether another application or environment uses the same names: {Failure}")]
+    public static partial void ApplicationUnchecked(this ILogger logger, string election, string failure);
 }

@@ -3,11 +3,18 @@ using Microsoft.Extensions.Hosting;
 
 namespace Tenure.Startup;
 
-/// <summary>Runs all steps of a host in the order of their registration. It is the host's first service.</summary>
+/// <summary>Checks a host's applications, and runs all steps in the order of their registration. It is the host's first service.</summary>
 internal sealed class StartupService(IServiceProvider services) : IHostedLifecycleService
 {
     private Task? _steps;
     private object? _gate;
+
+    public static void AddTo(IServiceCollection services)
+    {
+        if (services.Any(service => service.ServiceType == typeof(StartupService))) return;
+        services.AddSingleton(provider => new StartupService(provider));
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => provider.GetRequiredService<StartupService>()));
+    }
 
     /// <summary>The host calls this before it starts any service, such as the web server, also if it starts them concurrently.</summary>
     public Task StartingAsync(CancellationToken cancellationToken) =>
@@ -63,6 +70,7 @@ internal sealed class StartupService(IServiceProvider services) : IHostedLifecyc
             runners.Add(new StepRunner(hosted, step, stopping));
         }
 
+        await ApplicationCheck.TryAllAsync([.. services.GetServices<ApplicationCheck>()], stopping);
         using CancellationTokenSource over = new();
         Task leases = Task.WhenAll([.. runners.Skip(1).Select(runner => runner.CreateLeaseAsync(over.Token))]);
         try

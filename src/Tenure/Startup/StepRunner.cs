@@ -17,6 +17,7 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
     private static readonly TimeSpan LeasePollInterval = TimeSpan.FromSeconds(1);
 
     private readonly ElectionRuntime _runtime = hosted.Election.Runtime;
+    private readonly ApplicationCheck? _check = hosted.Services.GetKeyedService<ApplicationCheck>(step.Owner);
     private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile LeaderInfo? _holder;
     private long _remindedAt;
@@ -63,7 +64,7 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         if (hosted.Election.Backend.Capabilities.MissingLease is not { WaitsIfMissing: true }) return;
         while (!_reached.Task.IsCompleted && !over.IsCancellationRequested)
         {
-            await CreateIfMissingAsync(over).SuppressThrowing();
+            if (_check is not { HasPassed: false }) await CreateIfMissingAsync(over).SuppressThrowing();
             await Task.WhenAny(_reached.Task, _runtime.DelayAsync(LeasePollInterval, over));
         }
     }
@@ -145,11 +146,19 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         RetryPolicy retries = new() { OnRetry = error => reader.Journal.CampaignFailed(error, isFatal: false) };
         try
         {
-            return await _runtime.RetryAsync(token => step.ReadAsync(hosted, reader, token), retries, wait.Token).WaitAsync(wait.Token);
+            return await _runtime.RetryAsync(ReadAndCheckAsync, retries, wait.Token).WaitAsync(wait.Token);
         }
         catch (Exception) when (wait.IsExpired)
         {
             throw TimedOut(reader);
+        }
+
+        // The read creates a missing database, and writes nothing else.
+        async Task<StepState> ReadAndCheckAsync(CancellationToken token)
+        {
+            StepState state = await step.ReadAsync(hosted, reader, token);
+            if (_check is not null) await _check.PassAsync(token);
+            return state;
         }
     }
 

@@ -88,9 +88,25 @@ public sealed record NewDatabase(
         return await shop.Orders.OrderBy(order => order.Id).Select(order => order.Text).ToArrayAsync();
     }
 
+    public async Task ExecuteAsync(string statements)
+    {
+        await using Shop shop = Open();
+        await shop.Database.ExecuteSqlRawAsync(statements);
+    }
+
     /// <summary>Starts a host that has a <see cref="Shop"/> in this database.</summary>
     internal Task<Replica> StartAsync(Action<IServiceCollection> register) =>
         Replica.StartAsync(services => register(services.AddDbContext<Shop>(Configure)));
+}
+
+internal static class ReplicaEnvironment
+{
+    public static IServiceCollection In(this IServiceCollection services, string environment)
+    {
+        ServiceDescriptor own = services.Single(service => service.ServiceType == typeof(IHostEnvironment));
+        ((IHostEnvironment)own.ImplementationInstance!).EnvironmentName = environment;
+        return services;
+    }
 }
 
 /// <summary>A running host.</summary>
