@@ -23,7 +23,8 @@ CREATE TABLE IF NOT EXISTS "public"."tenure_election" (
     expires timestamptz NOT NULL
 );
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'"public"."tenure_election"' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'"public"."tenure_election"', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'"public"."tenure_election"', 'SELECT, INSERT, UPDATE, DELETE'));
 END $tenure$;
 DO $tenure$ BEGIN
 CREATE TABLE IF NOT EXISTS "public"."tenure_election_record" (
@@ -34,25 +35,29 @@ CREATE TABLE IF NOT EXISTS "public"."tenure_election_record" (
     PRIMARY KEY (election, key)
 );
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'"public"."tenure_election_record"' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'"public"."tenure_election_record"', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'"public"."tenure_election_record"', 'SELECT, INSERT, UPDATE, DELETE'));
 END $tenure$;
 DO $$ BEGIN IF has_table_privilege(to_regclass('tenure_fence'), 'INSERT') IS NOT TRUE
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS tenure_fence (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'tenure_fence' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'tenure_fence', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'tenure_fence', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$;
 DO $$ BEGIN IF has_table_privilege(to_regclass('tenure_fence_position'), 'INSERT') IS NOT TRUE
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS tenure_fence_position (scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind));
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'tenure_fence_position' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'tenure_fence_position', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'tenure_fence_position', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$;
 DO $$ BEGIN IF has_table_privilege(to_regclass('tenure_fence_log'), 'INSERT') IS NOT TRUE
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS tenure_fence_log (scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number));
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'tenure_fence_log' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'tenure_fence_log', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'tenure_fence_log', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$;
 INSERT INTO tenure_fence (scope, format, number) VALUES ('report', 1, 0) ON CONFLICT DO NOTHING;
 ANALYZE tenure_fence;

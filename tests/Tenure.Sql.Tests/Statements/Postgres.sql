@@ -172,7 +172,8 @@ CREATE TABLE IF NOT EXISTS "the_schema"."the_table" (
     expires timestamptz NOT NULL
 );
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'"the_schema"."the_table"' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'"the_schema"."the_table"', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'"the_schema"."the_table"', 'SELECT, INSERT, UPDATE, DELETE'));
 END $tenure$;
 DO $tenure$ BEGIN
 CREATE TABLE IF NOT EXISTS "the_schema"."the_table_record" (
@@ -183,7 +184,8 @@ CREATE TABLE IF NOT EXISTS "the_schema"."the_table_record" (
     PRIMARY KEY (election, key)
 );
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'"the_schema"."the_table_record"' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'"the_schema"."the_table_record"', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'"the_schema"."the_table_record"', 'SELECT, INSERT, UPDATE, DELETE'));
 END $tenure$
 
 -- PostgresElectionTables Grant
@@ -221,7 +223,8 @@ DO $$ BEGIN IF has_table_privilege(to_regclass('the_name'), 'INSERT') IS NOT TRU
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'the_name' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'the_name', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'the_name', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$
 
 -- PostgresFenceTable End
@@ -314,7 +317,8 @@ DO $$ BEGIN IF has_table_privilege(to_regclass('the_name'), 'INSERT') IS NOT TRU
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'the_name' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'the_name', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'the_name', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$;
 INSERT INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0) ON CONFLICT DO NOTHING;
 ANALYZE the_name
@@ -626,13 +630,15 @@ DO $$ BEGIN IF has_table_privilege(to_regclass('the_fences_position'), 'INSERT')
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS the_fences_position (scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind));
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'the_fences_position' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'the_fences_position', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'the_fences_position', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$;
 DO $$ BEGIN IF has_table_privilege(to_regclass('the_fences_log'), 'INSERT') IS NOT TRUE
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
 THEN CREATE TABLE IF NOT EXISTS the_fences_log (scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number));
 EXECUTE (SELECT concat('REVOKE ALL ON ' || E'the_fences_log' || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-    WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, E'the_fences_log', 'SELECT, INSERT, UPDATE, DELETE'));
+    WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+    AND has_table_privilege(oid, E'the_fences_log', 'SELECT, INSERT, UPDATE, DELETE'));
 END IF; END $$
 
 -- PostgresPositionTables CurrentUser

@@ -58,13 +58,14 @@ internal sealed class PostgresSchemaStatements(string schema)
     /// <summary>Returns one statement that runs a definition, and closes its table before anybody sees it.</summary>
     public static string CreateClosed(string create, string table) => Block($"{create};\n{Close(table)}");
 
-    /// <summary>Takes a table away from the roles through which Supabase serves each new table of <c>public</c> to anybody.</summary>
+    /// <summary>Takes a table away from the roles through which Supabase, Neon and PostgREST serve <c>public</c> to anybody.</summary>
     /// <remarks>
     /// Other roles keep their default privileges, on which a service or a backup may rely. Row-level security would shut those out too.
     /// </remarks>
     private static string Close(string table) => $"""
         EXECUTE (SELECT concat('REVOKE ALL ON ' || {Text(table)} || ' FROM ' || string_agg(CAST(rolname AS text), ', ')) FROM pg_roles
-            WHERE rolname IN ('anon', 'authenticated') AND has_table_privilege(oid, {Text(table)}, 'SELECT, INSERT, UPDATE, DELETE'));
+            WHERE rolname IN ('anon', 'anonymous', 'authenticated', 'web_anon')
+            AND has_table_privilege(oid, {Text(table)}, 'SELECT, INSERT, UPDATE, DELETE'));
         """;
 
     /// <summary>The constant means the same with any <c>standard_conforming_strings</c>.</summary>
