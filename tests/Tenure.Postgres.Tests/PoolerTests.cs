@@ -54,22 +54,6 @@ public sealed class PoolerTests(SharedPostgres shared) : ElectionTestBase, IClas
     }
 
     [SkippableTheory]
-    [InlineData("session", true)]
-    [InlineData("transaction", false)]
-    [InlineData("statement", false)]
-    public async Task Only_a_pooler_in_session_mode_keeps_a_session(string mode, bool isKept)
-    {
-        PostgresServer server = await shared.Server;
-        await using Pooler pooler = await Pooler.StartAsync(server, mode, sessions: 5);
-        await using NpgsqlDataSource pooled = NpgsqlDataSource.Create(pooler.ConnectionString + ";Pooling=false;Timeout=60");
-        await using NpgsqlDataSource direct = NpgsqlDataSource.Create(server.ConnectionString + ";Pooling=false;Timeout=60");
-        await using NpgsqlConnection behind = await pooled.OpenConnectionAsync(), before = await direct.OpenConnectionAsync();
-
-        (await OwnSession.IsKeptAsync(behind, pooled.OpenConnectionAsync, CancellationToken.None)).ShouldBe(isKept);
-        (await OwnSession.IsKeptAsync(before, direct.OpenConnectionAsync, CancellationToken.None)).ShouldBeTrue();
-    }
-
-    [SkippableTheory]
     [InlineData("nowhere", "bouncer config error")]
     [InlineData("refused", "password authentication failed")]
     public async Task What_a_pooler_refuses_for_good_ends_the_campaign(string database, string reason)

@@ -17,7 +17,7 @@ internal static class LocalRequest
         bool isInMemory = http.RequestServices.GetService<IServer>()?.GetType().FullName == "Microsoft.AspNetCore.TestHost.TestServer";
         IPAddress?[] ends = [http.Connection.RemoteIpAddress, http.Connection.LocalIpAddress];
 
-        // By default, nginx adds no header, but speaks HTTP/1.0.
+        // By default, nginx adds no header. Before version 1.29.7, it speaks HTTP/1.0.
         bool isProxied = HttpProtocol.IsHttp10(http.Request.Protocol)
             || http.Request.Headers.Keys.Any(name => ProxyHeaders.Any(start => name.StartsWith(start, StringComparison.OrdinalIgnoreCase)));
         return !isProxied && IsLocalName(http.Request.Host.Host) && ends.All(end => end is null ? isInMemory : IPAddress.IsLoopback(end));

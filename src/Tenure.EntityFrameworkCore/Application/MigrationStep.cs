@@ -86,7 +86,8 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
     private static async Task<object> IdentifyAsync(DbContext context, string? tenant, CancellationToken lost)
     {
         if (!context.Database.IsRelational()) return (context.GetType(), tenant);
-        object declared = (context.GetType(), context.Model.GetDefaultSchema(), context.Database.GetConnectionString());
+        string tables = string.Join(' ', context.Model.GetEntityTypes().Select(entity => entity.GetSchemaQualifiedTableName()));
+        object declared = (context.GetType(), context.Model.GetDefaultSchema(), tables, context.Database.GetConnectionString());
         bool mayBeRedirected = ConnectionFence.HasSessionSetup(context)
             || ContextFences.IsIntercepted<IDbConnectionInterceptor>(context, nameof(IDbConnectionInterceptor.ConnectionOpening));
         if (!mayBeRedirected) return declared;

@@ -138,7 +138,8 @@ internal sealed class NotificationListener(ConnectionFactory factory, TimeSpan? 
     {
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
         timeout.CancelAfter(CommandTimeout);
-        if (await OwnSession.IsKeptAsync(connection, OpenAsync, timeout.Token)) return true;
+        // Otherwise a LISTEN would remain active in sessions that others use.
+        if (await PostgresPooler.KeepsSessionAsync(connection, OpenAsync, timeout.Token)) return true;
         lock (_gate) _isBehindPooler = true;
         foreach (Subscription subscription in Subscribers()) subscription.OnListeningImpossible();
         return false;

@@ -54,6 +54,10 @@ internal abstract partial class SqlProvider
     /// <summary>Whether each transaction may get another session, so that a session's mark is useless.</summary>
     public virtual bool MayBeBehindPooler(FenceRow row) => false;
 
+    /// <summary>Whether a pooler lends a session to these connections only for each transaction.</summary>
+    public virtual Task<bool> SharesSessionsAsync(Func<CancellationToken, ValueTask<DbConnection>> open, CancellationToken lost) =>
+        Task.FromResult(false);
+
     /// <summary>Keeps a session that the next leader may end out of a pool that would not notice that.</summary>
     public virtual void ExcludeFromPool(DbConnection connection)
     {

@@ -29,16 +29,17 @@ public sealed class PoolTests(OnPostgres postgres, OnMariaDb mariaDb) : IClassFi
 
     [SkippableTheory]
     [Trait("Category", "All")]
-    [InlineData(20, 3, 12)]
-    [InlineData(8, 2, 3)]
-    [InlineData(3, 1, 1)]
-    public async Task Runs_of_all_replicas_leave_room_in_PgBouncer(int sessions, int count, int atLeast)
+    [InlineData("transaction", 20, 3, 12)]
+    [InlineData("transaction", 8, 2, 4)]
+    [InlineData("transaction", 3, 1, 2)]
+    [InlineData("session", 16, 1, 10)]
+    public async Task Runs_of_all_replicas_leave_room_in_PgBouncer(string mode, int sessions, int count, int atLeast)
     {
         Installed.Program("pgbouncer", "pgbouncer");
         await using PostgresServer server = await PostgresServer.StartAsync();
-        await using Pooler pooler = await Pooler.StartAsync(server, sessions: sessions);
+        await using Pooler pooler = await Pooler.StartAsync(server, mode, sessions);
         NewDatabase direct = await postgres.NewDatabaseAsync() with { ConnectionString = server.ConnectionString };
-        NewDatabase database = direct with { ConnectionString = $"{pooler.ConnectionString};No Reset On Close=true" };
+        NewDatabase database = direct with { ConnectionString = $"{pooler.ConnectionString};No Reset On Close={mode != "session"}" };
         // Many fences that are created at once would stall a small pooler, and leases of a minute make the retry slow.
         await using (Replica first = await StartAsync(direct, chosen: null))
         {
@@ -55,6 +56,23 @@ public sealed class PoolTests(OnPostgres postgres, OnMariaDb mariaDb) : IClassFi
         foreach (Replica replica in replicas) await replica.DisposeAsync();
         using NpgsqlConnection pooled = new(database.ConnectionString);
         NpgsqlConnection.ClearPool(pooled);
+    }
+
+    [SkippableTheory]
+    [Trait("Category", "All")]
+    [InlineData("session", true)]
+    [InlineData("transaction", false)]
+    [InlineData("statement", false)]
+    public async Task Only_a_pooler_in_session_mode_keeps_a_session(string mode, bool isKept)
+    {
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        await using Pooler pooler = await Pooler.StartAsync(server, mode, sessions: 5);
+        await using NpgsqlDataSource pooled = NpgsqlDataSource.Create(pooler.ConnectionString + ";Pooling=false;Timeout=60");
+        await using NpgsqlDataSource direct = NpgsqlDataSource.Create(server.ConnectionString + ";Pooling=false;Timeout=60");
+        await using NpgsqlConnection behind = await pooled.OpenConnectionAsync(), before = await direct.OpenConnectionAsync();
+
+        (await PostgresPooler.KeepsSessionAsync(behind, pooled.OpenConnectionAsync, CancellationToken.None)).ShouldBe(isKept);
+        (await PostgresPooler.KeepsSessionAsync(before, direct.OpenConnectionAsync, CancellationToken.None)).ShouldBeTrue();
     }
 
     private Task<Replica> StartAsync(NewDatabase database, int? chosen) => database.StartAsync(services =>

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Npgsql;
 
 namespace Tenure.EntityFrameworkCore.Tests.Application;
@@ -137,6 +138,36 @@ public sealed class PostgresTenantDatabaseTests(OnPostgres server) : TenantDatab
 
         await using NpgsqlCommand command = source.CreateCommand("SELECT CAST('monday' AS day)");
         (await command.ExecuteScalarAsync()).ShouldBe(DayOfWeek.Monday);
+    }
+
+    [SkippableFact]
+    public async Task Tenants_whose_models_name_other_tables_each_get_theirs()
+    {
+        await AddAsync("");
+        await using Replica replica = await Replica.StartAsync(services => services
+            .AddScoped<CurrentTenant>()
+            .AddDbContext<Prefixed>(options => Databases[""].Configure(options.ReplaceService<IModelCacheKeyFactory, ModelOfTenant>()))
+            .AddTenure<Prefixed>("shop").MigrateAtStartup().UseTenants<Idle>(
+                (_, _) => Task.FromResult<string[]>(["north", "south"]),
+                (scope, tenant) => scope.GetRequiredService<CurrentTenant>().Id = tenant));
+
+        await using Shop admin = Databases[""].Open();
+        string[] tables = await admin.Database.SqlQueryRaw<string>("SELECT CAST(tablename AS text) AS \"Value\" FROM pg_tables")
+            .Where(name => name.EndsWith("notes")).ToArrayAsync();
+        tables.ShouldBe(["notes", "northnotes", "southnotes"], ignoreOrder: true);
+    }
+
+    private sealed class Prefixed(DbContextOptions<Prefixed> options, CurrentTenant tenant) : DbContext(options)
+    {
+        public string Table => $"{tenant.Id}notes";
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.SharedTypeEntity<Dictionary<string, object>>(
+            "Note", note => note.ToTable(Table).Property<int>("Id"));
+    }
+
+    private sealed class ModelOfTenant : IModelCacheKeyFactory
+    {
+        public object Create(DbContext context, bool designTime) => (((Prefixed)context).Table, designTime);
     }
 
     private sealed class Setup(string statement) : DbConnectionInterceptor

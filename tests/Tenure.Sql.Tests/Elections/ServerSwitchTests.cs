@@ -97,6 +97,13 @@ public sealed class ServerSwitchTests : ElectionTestBase
     private async Task ShouldFollowNameAsync(Func<Task<MySqlServer>> start, Driver driver)
     {
         await using MySqlServer former = await start(), next = await start();
+        // A server without the table would look like a restore, for which the leader waits.
+        await using (DbDataSource direct = Source(Driver.MySqlConnector, $"Port={next.Port}"))
+        {
+            using LeaderElection earlier = Candidate(direct);
+            await (await CampaignAsync(earlier)).DisposeAsync();
+        }
+
         using HostName name = new(former.Port);
         await using DbDataSource source = Source(driver, $"Port={name.Port};Connection Lifetime=1");
         using LeaderElection candidate = Candidate(source);

@@ -8,7 +8,7 @@ public sealed partial class ScriptTextTests
     private const string Grant = nameof(TenureTables.GrantTo), Fences = nameof(TenureTables.FenceTable);
     private const string Schema = nameof(TenureTables.ElectionSchema), Elections = nameof(TenureTables.ElectionTable);
 
-    /// <summary>Guards are left out: they belong to the user's tables, and no service creates them.</summary>
+    /// <summary>Guards and EF Core's lock are left out: they belong to the user's tables and migrations.</summary>
     [Theory]
     [InlineData("Postgres", SqlDialect.PostgreSql)]
     [InlineData("MySql", SqlDialect.MySql)]
@@ -25,6 +25,7 @@ public sealed partial class ScriptTextTests
             .. from entry in $"\n{StatementCatalog.Describe(database)}\n{StatementCatalog.Describe(StatementCatalog.Common)}".Split("\n-- ")
                where !entry.Split(' ')[0].EndsWith("Guards", StringComparison.Ordinal)
                from definition in Definition().Matches(entry)
+               where !definition.Value.Contains("__EFMigrationsLock", StringComparison.Ordinal)
                select Normalized(definition.Value),
         ];
 

@@ -159,9 +159,6 @@ UNLISTEN
 -- NotificationListener (literal)
 UNLISTEN *
 
--- OwnSession (literal)
-SELECT pg_backend_pid()
-
 -- PostgresElectionTables Create
 DO $tenure$ BEGIN
 CREATE TABLE IF NOT EXISTS "the_schema"."the_table" (

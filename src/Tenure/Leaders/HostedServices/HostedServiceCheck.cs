@@ -16,8 +16,8 @@ internal sealed class HostedServiceCheck(HostedElection hosted, HostedServiceSou
     {
         if (IsQuartz(source.Type))
         {
-            return $"{Name} shuts its scheduler down for good, so remove it and AddQuartzHostedService, and either turn its jobs into "
-                + "AddJob, or call the scheduler's Start and Standby in leader work as in docs/library/hosted-services.md.";
+            return $"{Name} shuts its scheduler down for good, so either turn its jobs into AddJob, or call the scheduler's "
+                + "Start and Standby in leader work as in docs/library/hosted-services.md.";
         }
 
         if ((FindInHost() ?? FindInOtherWorks()) is { } problem) return problem;

@@ -145,6 +145,12 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override bool MayBeBehindPooler(FenceRow row) => PostgresPooler.MayServe(row);
 
+    public override async Task<bool> SharesSessionsAsync(Func<CancellationToken, ValueTask<DbConnection>> open, CancellationToken lost)
+    {
+        await using DbConnection connection = await open(lost);
+        return !await PostgresPooler.KeepsSessionAsync(connection, open, lost);
+    }
+
     public override void ExcludeFromPool(DbConnection connection) => NpgsqlPool.Exclude(connection);
 
     public override void ClearPool(DbConnection connection) => NpgsqlPool.Clear(connection);

@@ -4,8 +4,8 @@ using System.Data.Common;
 namespace Tenure;
 
 /// <summary>
-/// Keeps atomic jobs from holding all sessions of a pooler such as PgBouncer, where renewals and requests would then wait. A pooler
-/// reveals neither its size nor what other replicas hold, so a run tries whether there is room. A replica's only run never waits.
+/// Keeps atomic jobs from holding all sessions of a pooler in transaction mode, where renewals and requests would then wait. A pooler
+/// reveals neither its size nor what other replicas hold, so a run tries whether there is room.
 /// </summary>
 #pragma warning disable CA1001 // A SemaphoreSlim needs no disposal unless its wait handle is used.
 internal sealed class PoolerGate
@@ -14,6 +14,9 @@ internal sealed class PoolerGate
     /// <summary>The run's own session, and those that it leaves free.</summary>
     private const int Sessions = 5;
 
+    /// <summary>So many runs of a replica never wait, so that one long job does not stop all others.</summary>
+    private const int FreeRuns = 2;
+
     /// <summary>A probe that fails has filled the pooler for this long.</summary>
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(200);
 
@@ -21,7 +24,7 @@ internal sealed class PoolerGate
     private bool? _hasPooler;
     private int _runs;
 
-    /// <summary>Returns null if there is no pooler, or the application has chosen the number of runs.</summary>
+    /// <summary>Returns null if there is no such pooler, or the application has chosen the number of runs.</summary>
     public static PoolerGate? Of(WorkServices services, DbConnection connection)
     {
         if (services.Host.OptionsOf<JobSetOptions>(services.Election).ChosenRuns is not null) return null;
@@ -38,11 +41,12 @@ internal sealed class PoolerGate
         bool hasBegun = false;
         try
         {
+            _hasPooler ??= await DetectAsync(row, lost);
             Backoff backoff = new(TimeSpan.FromSeconds(5), ElectionRuntime.Of(time: null));
-            while (_hasPooler == true && Volatile.Read(ref _runs) > 0 && !await HasRoomAsync(row, lost)) await backoff.PauseAsync(lost);
+            while (_hasPooler == true && Volatile.Read(ref _runs) >= FreeRuns && !await HasRoomAsync(row, lost))
+                await backoff.PauseAsync(lost);
             await run(() =>
             {
-                _hasPooler ??= row.Connection is ICloneable && row.Provider.MayBeBehindPooler(row);
                 Interlocked.Increment(ref _runs);
                 hasBegun = true;
                 _turn.Release();
@@ -55,6 +59,26 @@ internal sealed class PoolerGate
         }
     }
 
+    private static async Task<bool?> DetectAsync(FenceRow row, CancellationToken lost)
+    {
+        try
+        {
+            return row.Connection is ICloneable && await row.Provider.SharesSessionsAsync(token => OpenCopyAsync(row, token), lost);
+        }
+        catch (DbException exception)
+        {
+            // A copy lacks a password that an interceptor adds.
+            return exception.IsTransient ? null : false;
+        }
+    }
+
+    private static async ValueTask<DbConnection> OpenCopyAsync(FenceRow row, CancellationToken lost)
+    {
+        DbConnection copy = row.Provider.Copy(row.Connection)!;
+        await copy.OpenAsync(lost);
+        return copy;
+    }
+
     private static async Task<bool> HasRoomAsync(FenceRow row, CancellationToken lost)
     {
         TaskCompletionSource allHeld = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -65,8 +89,7 @@ internal sealed class PoolerGate
 
         async Task HoldAsync()
         {
-            await using DbConnection other = row.Provider.Copy(row.Connection)!;
-            await other.OpenAsync(lost);
+            await using DbConnection other = await OpenCopyAsync(row, lost);
             await using DbTransaction transaction = await other.BeginTransactionAsync(lost);
             await other.ReadValueAsync("SELECT 1", transaction, lost);
             if (Interlocked.Increment(ref held) == Sessions) allHeld.SetResult();
