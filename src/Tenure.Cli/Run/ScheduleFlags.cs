@@ -41,7 +41,7 @@ internal static class ScheduleFlags
         "--missed", "Which ticks run after they were missed by more than a minute.", "latest", "latest", "all", "none");
 
     private static readonly Option<int> Attempts = CommonOptions.Number(
-        "--attempts", "How often a tick may start if it fails or is interrupted.", 1, ScheduleOptions.MaxAttempts, Defaults.Attempts);
+        "--attempts", "How often a tick may start if it fails or is interrupted.", 1, ScheduleOptions.MaxAttempts, Defaults.AttemptsInUse);
 
     private static readonly Option<int> RetryDelay = CommonOptions.Seconds(
         "--retry-delay",

@@ -40,12 +40,15 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
         }
 
         OrderedDictionary<string, Exception> unreachable = [];
+        (int sharedCount, int entered, int passed) = (migrated.Count, 0, 0);
         foreach (string tenant in await SourceScope.ReadAsync(HostedElection.Find(scope, application.Name)!, ListAsync, lost))
         {
             if (unreachable.Count < MaxUnreachable) await MigrateTenantAsync(tenant);
         }
 
-        if (unreachable.Count == 0) return;
+        // If all others use the shared database, a tenant that cannot be entered has wrong settings, and only its own work fails.
+        bool areAllShared = passed > 0 && passed == entered && migrated.Count == sharedCount && unreachable.Count < MaxUnreachable;
+        if (unreachable.Count == 0 || areAllShared) return;
         throw new InvalidOperationException(
             $"MigrateAtStartup cannot reach the database of '{string.Join("', '", unreachable.Keys)}', so restore access, or leave "
             + "these tenants out of the list of UseTenants.",
@@ -60,7 +63,9 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
             {
                 await using AsyncServiceScope ofTenant = scope.CreateAsyncScope();
                 enter(ofTenant.ServiceProvider, tenant);
-                foreach (DbContext context in contexts.Types.Select(type => Resolve(ofTenant.ServiceProvider, type)))
+                DbContext[] own = [.. contexts.Types.Select(type => Resolve(ofTenant.ServiceProvider, type))];
+                entered++;
+                foreach (DbContext context in own)
                 {
                     if (!migrated.Add(await IdentifyAsync(context, tenant, lost))) continue;
                     if (context.Database.IsRelational()) await CreatorOf(context).ExistsAsync(lost);
@@ -72,6 +77,8 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
                     // Each database has its own pool, whose idle sessions would add up to the server's limit.
                     provider.ClearPool(context.Database.GetDbConnection());
                 }
+
+                passed++;
             }
             catch (Exception error) when (!lost.IsCancellationRequested)
             {

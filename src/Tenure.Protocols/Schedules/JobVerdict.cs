@@ -32,7 +32,7 @@ internal readonly record struct JobVerdict
     public bool IsRunAbandoned => Runner is not null && Leader is { } known && known.CandidateId != Runner;
 
     /// <summary>Whether the last run that ended did not succeed, and no quick repetition can still fix that.</summary>
-    public bool IsFailing { get; private init; }
+    public bool IsFailing => HasFailed || AsOf - RetriedSince > Grace;
 
     /// <summary>When a replica should start the next run; null if none should.</summary>
     public long? Due { get; private init; }
@@ -84,6 +84,11 @@ internal readonly record struct JobVerdict
 
     private long? Cursor { get; init; }
 
+    private bool HasFailed { get; init; }
+
+    /// <summary>When the first attempt failed, if its tick is still being retried.</summary>
+    private long? RetriedSince { get; init; }
+
     private bool IsRetryRunning { get; init; }
 
     /// <summary>When the first tick that waits for a retry should have started.</summary>
@@ -126,7 +131,8 @@ internal readonly record struct JobVerdict
         {
             Cursor = state.Cursor,
             Due = DueOf(state),
-            IsFailing = HasFailed(state, grace),
+            HasFailed = ShowsFailure(state, grace),
+            RetriedSince = state.RetryAt is null && !IsRetry(state.Last) ? null : FirstFailureOf(state),
             IsRetryRunning = IsRetry(state.Last),
             TickBehindRetry = TickBehindRetryOf(state),
             Streak = SkipStreak.Of(state),
@@ -184,7 +190,11 @@ internal readonly record struct JobVerdict
         return state.ResumedAt > due ? state.ResumedAt : due;
     }
 
-    private static bool HasFailed(ScheduleState state, long grace)
+    private static long? FirstFailureOf(ScheduleState state) => state.Runs
+        .TakeWhile(run => run.Tick == state.Last!.Tick && !run.IsRerun && !run.IsDismissed)
+        .Where(run => run.Status == RunStatus.Failed).Min(run => run.Ended);
+
+    private static bool ShowsFailure(ScheduleState state, long grace)
     {
         RunState? running = state.Last is { Status: RunStatus.Running, IsRerun: false } last ? last : null;
         IEnumerable<RunState> undismissed = state.Runs.TakeWhile(run => !run.IsDismissed);

@@ -28,13 +28,11 @@ internal static class OwedTicks
     /// <summary>Lists what a change of the schedule leaves undone.</summary>
     /// <param name="plan">The new schedule.</param>
     /// <param name="changed">The record after the change.</param>
-    /// <param name="waited">The former schedule's ticks that the change has skipped, up to the start of the new one.</param>
-    public static ScheduleState AfterChange(SchedulePlan plan, ScheduleState changed, IEnumerable<long> waited)
+    /// <param name="undone">The former schedule's ticks that the change has skipped, and whose periods get no other.</param>
+    public static ScheduleState AfterChange(SchedulePlan plan, ScheduleState changed, IEnumerable<long> undone)
     {
         if (plan.IsAtomic && changed.DroppedTick is { } dropped) changed = FailedTicks.Add(changed, dropped);
-
-        // The last one is either that dropped tick, or the new schedule has a tick in its period.
-        IEnumerable<long> owed = waited.SkipLast(1).Where(tick => !Pauses.Of(changed).Any(pause => pause.Contains(tick)));
+        IEnumerable<long> owed = undone.Where(tick => !Pauses.Of(changed).Any(pause => pause.Contains(tick)));
         return plan.OwesTicks ? FailedTicks.Add(changed, owed) : changed;
     }
 

@@ -65,6 +65,10 @@ internal sealed class PeriodShift
     private IEnumerable<PeriodUnit> Units =>
         Enum.GetValues<PeriodUnit>().Where(unit => unit != PeriodUnit.Week || _period < 28 * Periods.Day);
 
+    /// <summary>Whether the new schedule's first tick, or the dropped one, is in the period of a former tick that gets no run.</summary>
+    public bool Replaces(long tick) => OfFormer(tick) is { } expected
+        && new[] { _next, Dropped }.Any(other => other is { } own && Repeats(expected, tick, own));
+
     private void Compare(ExpectedTicks expected, ExpectedTicks? former, long next)
     {
         if (TryDrop(expected, next) || TryWithdraw(expected, next)) return;

@@ -26,6 +26,8 @@ internal static class ScheduleChange
         long[] skipped = [.. waited, .. displaced, .. ofRival];
         long[] shared = [.. former.SharedWith(own, state.Cursor, since).Take(Backlog.MaxTicks + 1)];
         PeriodShift shift = new(plan, state, since, now, lastKept: shared.Length > 0 ? shared[^1] : null, skipped);
+        long[] undone = [.. waited.Where(tick => tick <= since && tick != state.Change?.Repeats?.Later)];
+        if (undone is [.., var last] && shift.Replaces(last)) undone = undone[..^1];
 
         if (shift.Withdrawn is { } withdrawn) state = FailedTicks.Remove(Skips.Withdraw(state, withdrawn), withdrawn);
         state = new[] { waited, displaced, ofRival }.Aggregate(state, Skip);
@@ -46,7 +48,7 @@ internal static class ScheduleChange
             Uncounted = wantedSince > state.Cursor ? new UncountedSpan(state.Cursor, wantedSince) : null,
             Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition, shift.Expected),
         };
-        return OwedTicks.AfterChange(plan, state, waited.Where(tick => tick <= since));
+        return OwedTicks.AfterChange(plan, state, undone);
     }
 
     /// <summary>

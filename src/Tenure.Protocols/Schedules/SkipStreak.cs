@@ -30,6 +30,8 @@ internal sealed record SkipStreak(long Since, SkipReason Reason, bool FillsRecor
 
     private static long CountAfter(SkippedRange range, long end)
     {
+        // One deployment that makes a frequent job rare is no pattern, and the next run may be a day away.
+        if (range.Reason == SkipReason.ScheduleChanged && range.Last - range.First <= JobVerdict.MinGrace) return 1;
         if (range.First > end) return range.Count;
 
         // Not every reader can evaluate the schedule, so the ticks of a range are taken to be evenly spaced.

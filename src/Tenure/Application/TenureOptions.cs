@@ -6,8 +6,6 @@ namespace Tenure;
 /// <summary>The options of <c>AddTenure</c>. All modules of an application share them.</summary>
 public sealed class TenureOptions
 {
-    private const int DefaultAttempts = 3;
-
     private bool? _createTables;
 
     internal TenureOptions()
@@ -52,12 +50,7 @@ public sealed class TenureOptions
     /// <summary>The host runs them as a set only if the application has a job.</summary>
     internal JobSetWorkload Jobs { get; } = new()
     {
-        Defaults = job =>
-        {
-            job.Attempts = DefaultAttempts;
-            job.ExtendsRetries = true;
-            job.KeepErrorMessages = job.MessagesHaveStackTraces = true;
-        },
+        Defaults = job => job.RetriesByDefault = job.KeepErrorMessages = job.MessagesHaveStackTraces = true,
     };
 
     internal Action<JobSetOptions>? JobSet { get; private set; }

@@ -10,7 +10,7 @@ public sealed class ScheduleOptions : IOptionTable
     internal const int MaxAttempts = 1000;
     internal const int MaxHistory = HistoryPage.MaxLength;
 
-    private MissedTicks? _missed;
+    private const int UsualAttempts = 3;
 
     /// <summary>
     /// The schedule: a cron expression with five fields, or six if seconds come first; a name such as <c>@daily</c>; an
@@ -23,15 +23,10 @@ public sealed class ScheduleOptions : IOptionTable
     public string TimeZone { get; set; } = Timetable.Utc;
 
     /// <summary>
-    /// What happens to ticks that could not start within a minute, or within two lease durations if that is longer; by
-    /// default <see cref="MissedTicks.Latest"/>. An atomic job that takes its tick runs the newest 500 by default. Unless you set
-    /// this, an atomic job lists the missed ticks that do not run as failed.
+    /// What happens to ticks that could not start within a minute, or within two lease durations if that is longer. Unless you set
+    /// it, an atomic job that takes its tick runs the newest 500, and other jobs the latest. An atomic job then lists the rest as failed.
     /// </summary>
-    public MissedTicks Missed
-    {
-        get => _missed ?? (IsAtomic && TakesTick ? MissedTicks.All : MissedTicks.Latest);
-        set => _missed = value;
-    }
+    public MissedTicks? Missed { get; set; }
 
     /// <summary>
     /// How often a tick may start. With <c>AddTenure</c>, the default is 3, and for a planned tick that keeps failing up to 12, within
@@ -39,11 +34,7 @@ public sealed class ScheduleOptions : IOptionTable
     /// interrupted starts again, on whichever replica leads, before any later tick. Make the job idempotent then.
     /// Up to ten interruptions by a planned stop then use no attempt.
     /// </summary>
-    public int Attempts
-    {
-        get;
-        set => (field, ExtendsRetries) = (value, false);
-    } = 1;
+    public int? Attempts { get; set; }
 
     /// <summary>
     /// The delay after a tick's first failed attempt; by default ten seconds. It doubles with each further attempt, up to
@@ -87,8 +78,10 @@ public sealed class ScheduleOptions : IOptionTable
     /// <summary>Whether a failed run that keeps its message also stores an output, without log lines.</summary>
     internal bool MessagesHaveStackTraces { get; set; }
 
-    /// <inheritdoc cref="SchedulePlan.ExtendsRetries"/>
-    internal bool ExtendsRetries { get; set; }
+    /// <summary>Whether a failed tick is retried if <see cref="Attempts"/> is not set.</summary>
+    internal bool RetriesByDefault { get; set; }
+
+    internal int AttemptsInUse => Attempts ?? (RetriesByDefault ? UsualAttempts : 1);
 
     internal bool IsAtomic { get; init; }
 
@@ -139,16 +132,16 @@ public sealed class ScheduleOptions : IOptionTable
             ticks.Expression,
             ticks.TimeZone,
             ticks.NextAfter,
-            (MissedPolicy)Missed,
+            (MissedPolicy)(Missed ?? (IsAtomic && TakesTick ? MissedTicks.All : MissedTicks.Latest)),
             (long)ScheduleRunner.GraceOf(candidate).TotalMilliseconds,
-            Attempts,
+            AttemptsInUse,
             (long)RetryDelay.TotalMilliseconds)
         {
             RetryUntilNextTick = RetryUntilNextTick,
-            ExtendsRetries = ExtendsRetries && Missed != MissedTicks.None,
+            ExtendsRetries = RetriesByDefault && Attempts is null && Missed != MissedTicks.None,
             IsAtomic = IsAtomic,
-            OwesTicks = IsAtomic && _missed is null or MissedTicks.All,
-            LimitsCatchUp = _missed is null,
+            OwesTicks = IsAtomic && Missed is null or MissedTicks.All,
+            LimitsCatchUp = Missed is null,
             SkipWhileRunning = SkipWhileRunning,
             IsCrashPlanned = candidate.IsInDevelopment,
             Timeout = (long?)Timeout?.TotalMilliseconds,

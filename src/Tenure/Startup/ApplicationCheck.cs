@@ -108,11 +108,12 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
     /// <summary>Returns null if nothing is new. A name that this host lacks stays: other replicas or versions may have it.</summary>
     private async Task<Applications?> JoinAsync(Applications stored)
     {
-        bool isDevelopment = own.Services.IsDevelopment();
+        string name = OneLine.Of(own.Services.GetService<IHostEnvironment>()?.EnvironmentName ?? "");
+        bool isDevelopment = own.Services.IsDevelopment() || name.Equals("Local", StringComparison.OrdinalIgnoreCase);
         if (isDevelopment && stored.Environment != "" && !AllowsDevelopment)
         {
             throw Refusal(
-                $"this host runs in Development, but a host in {stored.Environment} has used its database, so connect to another "
+                $"this host runs in {name}, but a host in {stored.Environment} has used its database, so connect to another "
                 + "one, or set TenureOptions.AllowDevelopment if this one is your own or a copy.");
         }
 
@@ -125,10 +126,11 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
             }
         }
 
-        foreach (string name in names) owners[name] = Take(name, owners.GetValueOrDefault(name) ?? new(own.Name));
-        string environment = stored.Environment;
-        if (environment == "" && !isDevelopment && own.Services.GetService<IHostEnvironment>() is { } host)
-            environment = OneLine.Of(host.EnvironmentName);
+        foreach (string used in names) owners[used] = Take(used, owners.GetValueOrDefault(used) ?? new(own.Name));
+
+        // Integration tests often use the developer's own database.
+        bool marks = stored.Environment == "" && !isDevelopment && !name.Contains("Test", StringComparison.OrdinalIgnoreCase);
+        string environment = marks ? name : stored.Environment;
         return environment == stored.Environment && !owners.Except(stored.Owners).Any() ? null : new(environment, owners);
     }
 

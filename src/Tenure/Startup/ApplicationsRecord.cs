@@ -3,7 +3,7 @@ using Tenure.Records;
 
 namespace Tenure.Startup;
 
-/// <param name="Environment">That of the first host outside Development; empty if there was none.</param>
+/// <param name="Environment">That of the first deployed host; empty if there was none.</param>
 /// <param name="Owners">The owner of each job's, work's and group's name.</param>
 internal sealed record Applications(string Environment, Dictionary<string, NameOwner> Owners);
 

@@ -124,7 +124,7 @@ public sealed class WorkTester
         RegisteredJob[] jobs = [.. Elections.SelectMany(RegisteredJob.In)];
         RegisteredJob job = Array.Find(jobs, each => each.Has(tick)) ?? throw Unknown("job", tick.Job, jobs.Select(each => each.Name));
         Tick own = job.ForRun(tick);
-        bool hasAttemptLeft = own.Attempt < job.GetOptions().Attempts;
+        bool hasAttemptLeft = own.Attempt < job.GetOptions().AttemptsInUse;
 
         await using TestLeadership leader = await TestLeadership.BeginAsync(job.Hosted, own.Job, IsFormerLeader);
         using TickRun run = new(job.Hosted.Election, leader.Leadership, CancellationToken.None) { IsRetried = _ => hasAttemptLeft };

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Time.Testing;
 
@@ -57,7 +58,8 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
 
         void Add(TenureBuilder shop) => shop.AddAtomicJob<Clerk>("bill", "0 2 * * *", (clerk, _) => clerk.WriteAsync("fee"), options =>
         {
-            if (chosen is { } missed) options.Missed = missed;
+            options.Missed = chosen;
+            Bind(options);
         });
     }
 
@@ -108,7 +110,10 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
     {
         NewDatabase database = await server.NewDatabaseAsync();
         await using Replica replica = await StartAsync(database, shop => shop.AddJob<Clerk>(
-            "mail", "0 2 * * *", (clerk, tick, _) => tick.Attempt <= 5 ? throw new IOException("no server") : clerk.WriteAsync("sent")));
+            "mail",
+            "0 2 * * *",
+            (clerk, tick, _) => tick.Attempt <= 5 ? throw new IOException("no server") : clerk.WriteAsync("sent"),
+            Bind));
         await WaitForAsync(replica, "mail", _ => true);
         _clock.SetUtcNow(At(day: 2, hour: 2));
 
@@ -140,6 +145,10 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
         await WaitForHealthAsync(replica, HealthStatus.Healthy);
         replica.Log.Ids.Count(id => id == NeedsAttention).ShouldBe(1);
     }
+
+    /// <summary>The binder also writes back the options that the configuration lacks.</summary>
+    private static void Bind(ScheduleOptions options) =>
+        new ConfigurationBuilder().AddInMemoryCollection([new("TimeZone", "UTC")]).Build().Bind(options);
 
     private static DateTimeOffset At(int day, int hour) => new(2026, 3, day, hour, 0, 0, TimeSpan.Zero);
 

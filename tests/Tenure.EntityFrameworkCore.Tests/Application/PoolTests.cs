@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Npgsql;
 
 namespace Tenure.EntityFrameworkCore.Tests.Application;
@@ -25,6 +26,23 @@ public sealed class PoolTests(OnPostgres postgres, OnMariaDb mariaDb) : IClassFi
 
         _starts.ShouldBe(expected);
         await FinishAsync(database);
+    }
+
+    [SkippableFact]
+    public async Task The_applications_of_a_host_share_that_half()
+    {
+        NewDatabase database = await postgres.NewDatabaseAsync();
+        await using Replica replica = await database.WithPool(";Maximum Pool Size=12").StartAsync(services =>
+        {
+            foreach (string name in new[] { "shop", "mail" })
+                services.AddTenure<Shop>(name).MigrateAtStartup().AddJob<Idle>($"{name}-job", Schedule.Never, (_, _) => Task.CompletedTask);
+        });
+
+        await Eventually.IsTrueAsync("both sets have started", () => replica.Log.Texts.Count(IsStart) == 2);
+
+        replica.Log.Texts.Where(IsStart).ShouldAllBe(line => line.Contains("up to 3 jobs", StringComparison.Ordinal));
+
+        static bool IsStart(string line) => line.Contains("at a time", StringComparison.Ordinal);
     }
 
     [SkippableTheory]
@@ -85,7 +103,12 @@ public sealed class PoolTests(OnPostgres postgres, OnMariaDb mariaDb) : IClassFi
                 await context.AddOrderAsync(tenant);
                 await _mayEnd.Task.WaitAsync(token);
             });
-        if (chosen is { } runs) shop.Configure(options => options.ConfigureJobSet(set => set.MaxConcurrentRuns = runs));
+        shop.Configure(options => options.ConfigureJobSet(set =>
+        {
+            set.MaxConcurrentRuns = chosen;
+            // The binder also writes back the options that the configuration lacks.
+            new ConfigurationBuilder().AddInMemoryCollection([new("SourceInterval", "00:00:10")]).Build().Bind(set);
+        }));
     });
 
     /// <summary>Requests all runs, and sends a request of the application when the given number of them hold their connections.</summary>

@@ -118,6 +118,17 @@ public abstract class SharedDatabaseTests<TServer>(TServer server) : IClassFixtu
     }
 
     [SkippableFact]
+    public async Task Tests_do_not_mark_the_database_and_Local_counts_as_Development()
+    {
+        NewDatabase database = await CreateAsync();
+        foreach (string environment in new[] { "IntegrationTests", "Local", "Development", "Staging" })
+            await RunAsync(database, services => Job(services.In(environment).AddTenure<Shop>("shop"), "invoices"));
+
+        (await RefusalAsync(database, services => Job(services.In("Local").AddTenure<Shop>("shop"), "invoices")))
+            .ShouldContain("this host runs in Local, but a host in Staging has used");
+    }
+
+    [SkippableFact]
     public async Task Development_is_refused_once_another_environment_has_used_the_database()
     {
         NewDatabase database = await CreateAsync();

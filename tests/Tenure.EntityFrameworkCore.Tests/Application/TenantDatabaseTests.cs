@@ -44,6 +44,18 @@ public abstract class TenantDatabaseTests<TServer>(TServer server) : IClassFixtu
     }
 
     [SkippableFact]
+    public async Task A_tenant_with_wrong_settings_does_not_stop_the_start_if_the_others_share_the_database()
+    {
+        await AddAsync("");
+        Databases["north"] = Databases[""] with { Use = (_, _) => throw new InvalidOperationException("no settings") };
+        Databases["south"] = Databases[""];
+
+        await using Replica replica = await StartAsync();
+
+        Migrated.ShouldBe([""]);
+    }
+
+    [SkippableFact]
     public async Task A_migration_that_fails_names_its_tenant_and_reaches_no_other()
     {
         await AddAsync("", "north", "south");

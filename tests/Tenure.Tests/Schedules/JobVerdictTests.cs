@@ -33,6 +33,28 @@ public sealed class JobVerdictTests
     }
 
     [Fact]
+    public void A_failure_is_reported_after_the_grace_while_its_retry_still_runs()
+    {
+        ScheduleState retrying = Retrying(State("FS", Day), started: 10 * Day + 10 * Second);
+
+        Verdict(retrying, 10 * Day + Minute).IsFailing.ShouldBeFalse();
+        Verdict(retrying, 10 * Day + Minute + Second).IsFailing.ShouldBeTrue();
+        Verdict(Retrying(State("IS", Day), started: 10 * Day), 10 * Day + Hour).IsFailing.ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(30, false)]
+    [InlineData(70, true)]
+    public void The_ticks_that_one_change_skips_within_a_minute_count_as_one(int seconds, bool isOverdue)
+    {
+        const long First = 10 * Day + 10 * Second;
+        SkippedRange range = new(SkipReason.ScheduleChanged, First, First + seconds * Second, Count: seconds / 10 + 1);
+        ScheduleState state = State("S", Day) with { Cursor = range.Last, SkippedRanges = [range] };
+
+        Verdict(state, 10 * Day + Hour).IsOverdue.ShouldBe(isOverdue);
+    }
+
+    [Fact]
     public void A_tick_is_overdue_after_the_grace_unless_the_job_is_or_just_was_paused()
     {
         ScheduleState state = State("S", Day);

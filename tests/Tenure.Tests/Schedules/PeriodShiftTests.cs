@@ -213,13 +213,17 @@ public sealed class PeriodShiftTests
     }
 
     [Theory]
-    [InlineData("0 5 * * *", "03-09T02:00 03-08T02:00")]
-    [InlineData("0 1 * * *", "03-10T02:00 03-09T02:00 03-08T02:00")]
-    public void An_atomic_job_lists_the_days_of_an_outage_that_ends_with_a_new_schedule(string schedule, string failed)
+    [InlineData("0 5 * * *", "03:00", "03-09T02:00 03-08T02:00")]
+    [InlineData("0 1 * * *", "03:00", "03-10T02:00 03-09T02:00 03-08T02:00")]
+    [InlineData("0 1 * * *", "01:30", "03-10T01:00 03-09T02:00 03-08T02:00")]
+    [InlineData("0 5 * * *", "01:30", "03-09T02:00 03-08T02:00")]
+    [InlineData("0 3 1 * *", "03:00", "03-10T02:00 03-09T02:00 03-08T02:00")]
+    [InlineData("30 * * * *", "03:00", "03-10T02:00 03-09T02:00 03-08T02:00")]
+    public void An_atomic_job_lists_the_days_of_an_outage_that_ends_with_a_new_schedule(string schedule, string end, string failed)
     {
         SchedulePlan plan = Plan(schedule) with { IsAtomic = true, OwesTicks = true };
 
-        ScheduleState state = JobScheduler.Adopt(plan, AfterLastTick("0 2 * * *", At("03-07T12:00")), At("03-10T03:00"));
+        ScheduleState state = JobScheduler.Adopt(plan, AfterLastTick("0 2 * * *", At("03-07T12:00")), At($"03-10T{end}"));
 
         state.FailedTicks!.Select(Text).ShouldBe(failed.Split(' '));
     }

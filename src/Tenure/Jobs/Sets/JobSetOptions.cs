@@ -12,11 +12,7 @@ public sealed class JobSetOptions : IOptionTable
     /// How many jobs this replica runs at a time. Further jobs run on another replica, or wait. Unless you set it, it is 10 or half of
     /// a smaller connection pool, and atomic jobs also leave room in a pooler such as PgBouncer.
     /// </summary>
-    public int MaxConcurrentRuns
-    {
-        get => ChosenRuns ?? 10;
-        set => ChosenRuns = value;
-    }
+    public int? MaxConcurrentRuns { get; set; }
 
     /// <summary>How often this replica reads each source of <c>AddForEach</c>; by default every ten seconds.</summary>
     public TimeSpan SourceInterval { get; set; } = TimeSpan.FromSeconds(10);
@@ -27,8 +23,7 @@ public sealed class JobSetOptions : IOptionTable
     /// </summary>
     public TimeSpan? TenantRetention { get; set; }
 
-    /// <summary>Null unless the application has set <see cref="MaxConcurrentRuns"/>.</summary>
-    internal int? ChosenRuns { get; private set; }
+    internal int Slots => MaxConcurrentRuns ?? 10;
 
     /// <summary>Whether the health check stays healthy while a job is failing or overdue.</summary>
     internal bool ToleratesFailedJobs { get; set; }
@@ -38,7 +33,7 @@ public sealed class JobSetOptions : IOptionTable
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.WholeNumber<int>(MaxConcurrentRuns, value => MaxConcurrentRuns = value)
-            .Must(runs => runs is >= 1 and <= MaxSlots, $"be from 1 to {MaxSlots}"),
+            .Must(runs => runs is null or >= 1 and <= MaxSlots, $"be from 1 to {MaxSlots}"),
         Setting.Duration(SourceInterval, value => SourceInterval = value).MustBePositive().MustBeShorterThanADay(),
         Setting.Duration(TenantRetention, value => TenantRetention = value).MustBePositive(),
     ];

@@ -27,7 +27,7 @@ internal sealed class PoolerGate
     /// <summary>Returns null if there is no such pooler, or the application has chosen the number of runs.</summary>
     public static PoolerGate? Of(WorkServices services, DbConnection connection)
     {
-        if (services.Host.OptionsOf<JobSetOptions>(services.Election).ChosenRuns is not null) return null;
+        if (services.Host.OptionsOf<JobSetOptions>(services.Election).MaxConcurrentRuns is not null) return null;
         PoolerGate gate = services.Features.Get<ByDatabase>().GetOrAdd((connection.DataSource, connection.Database), _ => new());
         return gate._hasPooler == false ? null : gate;
     }

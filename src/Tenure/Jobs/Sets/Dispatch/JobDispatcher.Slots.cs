@@ -160,10 +160,10 @@ internal sealed partial class JobDispatcher
     /// </summary>
     private int FitSlotsToPool()
     {
-        int slots = _options.MaxConcurrentRuns;
-        int fitting = _options.ChosenRuns ?? Site.Fences.OfType<IMultiElectionFence>().Min(fence => fence.PoolSize / 2) ?? slots;
-        while (slots - _withheldSlots > Math.Max(1, fitting) && TryTakeSlot()) _withheldSlots++;
-        return slots - _withheldSlots;
+        int? share = Site.Fences.OfType<IMultiElectionFence>().Min(fence => fence.PoolSize / 2 / SetsOfHost);
+        int fitting = Math.Max(1, _options.MaxConcurrentRuns ?? share ?? _options.Slots);
+        while (_options.Slots - _withheldSlots > fitting && TryTakeSlot()) _withheldSlots++;
+        return _options.Slots - _withheldSlots;
     }
 
     private bool HasWaitingAt(long now) => _ready.Count > 0 || _queue.HasWaiting(now);

@@ -50,7 +50,7 @@ internal sealed partial class JobDispatcher
         if (options.TenantRetention is { } period) Retention = new TenantRetention(this, period, options.SourceInterval);
         _isLookaheadForced = forcesLookahead;
         _lookahead = new Lookahead(forcesLookahead ? 1 : Lookahead.DefaultMinRuns);
-        _queue = new JobQueue(options.MaxConcurrentRuns, (ulong)set.Runtime.Random.NextInt64(), _lookahead);
+        _queue = new JobQueue(options.Slots, (ulong)set.Runtime.Random.NextInt64(), _lookahead);
     }
 
     public LeaderElection Set { get; }
@@ -58,6 +58,9 @@ internal sealed partial class JobDispatcher
     public IWorkSite Site { get; }
 
     public TimeProvider Clock { get; }
+
+    /// <summary>How many sets the host has. They may all use one connection pool.</summary>
+    public int SetsOfHost { get; init; } = 1;
 
     public JobSetJournal Journal { get; }
 

@@ -13,7 +13,10 @@ internal sealed class HostedJobSet
     {
         _hosted = hosted;
         JobSetOptions options = hosted.Services.OptionsOf<JobSetOptions>(hosted.Name);
-        Dispatcher = new JobDispatcher(hosted.Election, hosted, options, JobWork.ClockOf(hosted.Services, hosted.Name));
+        Dispatcher = new JobDispatcher(hosted.Election, hosted, options, JobWork.ClockOf(hosted.Services, hosted.Name))
+        {
+            SetsOfHost = Registry.Of(hosted.Services).Registrations.Count(each => each.Workload is JobSetWorkload),
+        };
 
         Dictionary<string, string> names = NamesOfOtherWork();
         List<JobDefinition> definitions = [];

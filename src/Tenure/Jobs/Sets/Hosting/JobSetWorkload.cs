@@ -86,6 +86,7 @@ internal sealed class JobSetWorkload : IWorkload
     {
         HashSet<string> keys = new(Jobs.Keys.Select(name => name.Split(':')[0]), StringComparer.OrdinalIgnoreCase);
         return Configurations.SelectMany(all => all.GetChildren()).Where(section => !keys.Contains(section.Key))
-            .Select(section => $"the configuration has the section {section.Path}, but the set has no job '{section.Key}'.");
+            .Select(section => $"the configuration has the section {section.Path}, but the set has no job '{section.Key}', "
+                + "so rename or remove that section.");
     }
 }
