@@ -51,8 +51,9 @@ public sealed class VerdictTests
 
         string[] expected = [.. jobs.Select(job => Line(job.Name, job.Verdict))];
         health.Entries.Values.Select(OfHealth).ShouldBe(expected, ignoreOrder: true, "health");
-        RowsOf(page).Select(OfPage).ShouldBe(expected, ignoreOrder: true, "the application's page");
-        RowsOf(server).Select(OfPage).ShouldBe(expected, ignoreOrder: true, "the server's page");
+        string[] mostSerious = [.. expected.Select(line => line.Split(',')[0])];
+        RowsOf(page).Select(OfPage).ShouldBe(mostSerious, ignoreOrder: true, "the application's page");
+        RowsOf(server).Select(OfPage).ShouldBe(mostSerious, ignoreOrder: true, "the server's page");
         JsonElement.Parse(list.Text).GetProperty("jobs").EnumerateArray().Select(OfCommand)
             .ShouldBe(expected, ignoreOrder: true, "the command");
 
@@ -83,7 +84,7 @@ public sealed class VerdictTests
         [
             ("sound", sound, ""),
             ("late", sound with { Next = now - Hour }, "overdue"),
-            ("retrying", sound with { Runs = [failed], Next = now - Hour, RetryAt = now + Hour }, "overdue"),
+            ("retrying", sound with { Runs = [failed], Next = now - Hour, RetryAt = now + Hour }, "overdue,failing"),
             ("skipping", sound with { Cursor = now, SkippedRanges = [new(SkipReason.Missed, tick + Hour, now, Count: 9)] }, "overdue"),
             ("paused", sound with { Next = now - Hour, IsPaused = true }, ""),
             ("failed", sound with { Runs = [failed] }, "failing"),
