@@ -30,8 +30,9 @@ internal static class BuilderCalls
     private static bool IsOfBuilder(IInvocationOperation call) => call.Type.Is("Tenure", "LeaderElectionBuilder")
         && call.TargetMethod.ContainingAssembly is { } assembly
         && (SymbolEqualityComparer.Default.Equals(assembly, call.Type!.ContainingAssembly)
-            || assembly.Name is "Tenure.AspNetCore" or "Tenure.AzureBlobs" or "Tenure.Embedded" or "Tenure.EntityFrameworkCore"
-                or "Tenure.Kubernetes" or "Tenure.Postgres" or "Tenure.Redis" or "Tenure.S3");
+            || assembly.Name is "Tenure.AspNetCore" or "Tenure.AzureBlobs" or "Tenure.Consul" or "Tenure.Embedded"
+                or "Tenure.EntityFrameworkCore" or "Tenure.Etcd" or "Tenure.Kubernetes" or "Tenure.Postgres" or "Tenure.Redis"
+                or "Tenure.S3" or "Tenure.ZooKeeper");
 
     private static IOperation? ReceiverOf(IInvocationOperation call) =>
         call.Instance ?? call.Arguments.FirstOrDefault(argument => argument.Parameter?.Ordinal == 0)?.Value;

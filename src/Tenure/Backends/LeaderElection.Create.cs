@@ -7,45 +7,6 @@ namespace Tenure;
 // Creates candidates for the backends of this package.
 public sealed partial class LeaderElection
 {
-    /// <summary>Creates a candidate of an election on etcd, or on a server that speaks etcd's API.</summary>
-    /// <exception cref="ArgumentException">The name is not valid.</exception>
-    /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
-    public static LeaderElection CreateEtcd(
-        string name,
-        EtcdOptions etcd,
-        LeaderElectionOptions? options = null,
-        TimeProvider? timeProvider = null,
-        ILoggerFactory? loggerFactory = null) =>
-        CreateOnService(name, etcd, etcd.Connect, options, timeProvider, loggerFactory);
-
-    /// <summary>
-    /// Creates a candidate of an election on etcd that shares its connections and its lease with other candidates of
-    /// this process.
-    /// </summary>
-    /// <param name="name">The election's name.</param>
-    /// <param name="etcd">The shared connections and lease, with their clock and log. Disposing of the candidate does
-    /// not dispose of them.</param>
-    /// <param name="options">How the candidate takes part.</param>
-    /// <exception cref="ArgumentException">The name is not valid.</exception>
-    /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
-    public static LeaderElection CreateEtcd(string name, EtcdCluster etcd, LeaderElectionOptions? options = null)
-    {
-        options ??= new LeaderElectionOptions();
-        ThrowIfBroken(name, options.Problems());
-        return etcd.CreateElection(name, options);
-    }
-
-    /// <summary>Creates a candidate of an election on Consul.</summary>
-    /// <param name="consul">How to reach the Consul agents.</param>
-    /// <inheritdoc cref="Create"/>
-    public static LeaderElection CreateConsul(
-        string name,
-        ConsulOptions consul,
-        LeaderElectionOptions? options = null,
-        TimeProvider? timeProvider = null,
-        ILoggerFactory? loggerFactory = null) =>
-        CreateOnService(name, consul, consul.Connect, options, timeProvider, loggerFactory);
-
     /// <summary>Creates a candidate of an election in the memory of this process.</summary>
     /// <param name="elections">Candidates compete if they share this object.</param>
     /// <inheritdoc cref="Create"/>
@@ -76,17 +37,6 @@ public sealed partial class LeaderElection
         local ??= new LocalOptions();
         return CreateOnService(name, local, local.Connect, options, timeProvider, loggerFactory);
     }
-
-    /// <summary>Creates a candidate of an election on ZooKeeper.</summary>
-    /// <param name="zooKeeper">How to reach the ZooKeeper ensemble.</param>
-    /// <inheritdoc cref="Create"/>
-    public static LeaderElection CreateZooKeeper(
-        string name,
-        ZooKeeperOptions zooKeeper,
-        LeaderElectionOptions? options = null,
-        TimeProvider? timeProvider = null,
-        ILoggerFactory? loggerFactory = null) =>
-        CreateOnService(name, zooKeeper, zooKeeper.Connect, options, timeProvider, loggerFactory);
 
     /// <summary>Creates a candidate of an election on the given backend.</summary>
     /// <param name="name">The election's name.</param>
@@ -151,7 +101,7 @@ public sealed partial class LeaderElection
         return new LeaderElection(context, backend, preferenceBackend, connect) { WarmUpTakeover = TakeoverWarmUp.RunAsync };
     }
 
-    private static void ThrowIfBroken(string name, IEnumerable<string> problems)
+    internal static void ThrowIfBroken(string name, IEnumerable<string> problems)
     {
         FencingToken.ThrowIfNotName(name, nameof(name));
         string[] broken = [.. problems];

@@ -1,5 +1,3 @@
-using Grpc.Core;
-
 namespace Tenure;
 
 /// <summary>
@@ -46,9 +44,6 @@ internal static class FenceHeaders
             return new FenceException(problem, $"The service could not check the fencing token ({problem}). The service's log says why.");
         return presented is null ? null : new FenceRefusedException(problem, presented, ReadStatus(status));
     }
-
-    /// <summary>Finds metadata by the name of the header. gRPC writes all names in lower case.</summary>
-    public static string? Find(this Metadata metadata, string name) => metadata.GetValue(name.ToLowerInvariant());
 
     private static FenceStatus ReadStatus(string text) => FencingToken.TryParse(text, out FencingToken? highest)
         ? new FenceStatus(highest.Scope, highest)

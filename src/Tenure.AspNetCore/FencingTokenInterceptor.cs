@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
+using Tenure.AspNetCore;
 
 namespace Tenure;
 

@@ -54,7 +54,7 @@ public sealed class EtcdCluster : IDisposable
     internal EtcdElectionBackend Candidate(string election, LeaderElectionOptions options, IDisposable? owned = null) =>
         new(new ElectionContext(election, options, _runtime, _logger), _client, _leases, owned);
 
-    /// <inheritdoc cref="LeaderElection.CreateEtcd(string, EtcdCluster, LeaderElectionOptions?)"/>
+    /// <summary>Creates an election on this cluster. The caller has checked the name and the options.</summary>
     internal LeaderElection CreateElection(string name, LeaderElectionOptions options) =>
         LeaderElection.Connect(new(name, options, _runtime, _logger), context => Candidate(context.Name, context.Options));
 }

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Tenure;
+namespace Tenure.AspNetCore;
 
 /// <summary>
 /// The messages of a streaming call to the service. The fence may refuse the token between two of them.
