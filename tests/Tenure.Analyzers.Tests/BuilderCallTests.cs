@@ -8,11 +8,16 @@ namespace Tenure.Analyzers.Tests;
 
 public sealed class BuilderCallTests
 {
+    private static readonly Type[] OneOfEachLibrary =
+    [
+        typeof(LeaderElectionBuilder), typeof(LeaderEndpointsLeaderElectionBuilderExtensions),
+        typeof(ConsulOptions), typeof(EtcdOptions), typeof(ZooKeeperOptions),
+    ];
+
     /// <summary>One overload of each method that has one without type arguments.</summary>
     private static readonly MethodInfo[] Methods =
     [
-        .. new[] { typeof(LeaderElectionBuilder), typeof(LeaderEndpointsLeaderElectionBuilderExtensions) }
-            .SelectMany(type => type.Assembly.GetExportedTypes()).SelectMany(type => type.GetMethods())
+        .. OneOfEachLibrary.SelectMany(type => type.Assembly.GetExportedTypes()).SelectMany(type => type.GetMethods())
             .Where(method => method.ReturnType == typeof(LeaderElectionBuilder) && !method.IsGenericMethod)
             .Where(method => !method.IsStatic || method.GetParameters()[0].ParameterType == typeof(LeaderElectionBuilder))
             .OrderByDescending(method => method.GetParameters().Any(parameter => parameter.ParameterType == typeof(IConfiguration)))

@@ -22,8 +22,11 @@ public sealed partial class PackageReadmeTests
     [InlineData("Tenure")]
     [InlineData("Tenure.Postgres")]
     [InlineData("Tenure.AzureBlobs")]
+    [InlineData("Tenure.Consul")]
+    [InlineData("Tenure.Etcd")]
     [InlineData("Tenure.Redis")]
     [InlineData("Tenure.S3")]
+    [InlineData("Tenure.ZooKeeper")]
     public async Task Each_program_compiles_and_the_analyzers_find_nothing(string package)
     {
         string[] blocks = Blocks(package, "csharp");
@@ -42,7 +45,7 @@ public sealed partial class PackageReadmeTests
     [Fact]
     public void The_settings_are_understood()
     {
-        Read("Tenure", (election, settings) => election.UseEtcd(settings.GetSection("Etcd"))).Get<EtcdOptions>().Endpoints
+        Read("Tenure.Etcd", (election, settings) => election.UseEtcd(settings.GetSection("Etcd"))).Get<EtcdOptions>().Endpoints
             .ShouldHaveSingleItem();
         Read("Tenure.Postgres", (election, settings) => election.UsePostgres(settings.GetSection("Postgres")))
             .Get<PostgresOptions>().ConnectionString.ShouldNotBeEmpty();

@@ -16,28 +16,31 @@ public sealed class LayerTests
         ["Tenure.Node"] = ["Tenure.Common", "Tenure.Raft", "Tenure.Store", AspNetCore],
         ["Tenure"] =
         [
-            "Tenure.Analyzers", "Tenure.Common", "Tenure.Protocols", "Tenure.Wire", "Cronos", "TimeZoneConverter", "Grpc.Net.Client",
+            "Tenure.Analyzers", "Tenure.Common", "Tenure.Protocols", "Cronos", "TimeZoneConverter",
             "Microsoft.CodeAnalysis.BannedApiAnalyzers",
             "Microsoft.Extensions.Diagnostics.HealthChecks", "Microsoft.Extensions.Hosting", "Microsoft.Extensions.Http",
         ],
         ["Tenure.Analyzers"] = ["Microsoft.CodeAnalysis.CSharp.Workspaces"],
         ["Tenure.AspNetCore"] = ["Tenure", "Grpc.AspNetCore.Server", "Yarp.ReverseProxy", AspNetCore],
         ["Tenure.AzureBlobs"] = ["Tenure", "Azure.Storage.Blobs"],
+        ["Tenure.Consul"] = ["Tenure"],
         ["Tenure.Contract"] = ["Tenure", "xunit", "Xunit.SkippableFact", "Shouldly"],
         ["Tenure.EntityFrameworkCore"] = ["Tenure", "Microsoft.EntityFrameworkCore.Relational"],
+        ["Tenure.Etcd"] = ["Tenure", "Tenure.Wire", "Grpc.Net.Client"],
         ["Tenure.Kubernetes"] = ["Tenure", "YamlDotNet"],
         ["Tenure.Postgres"] = ["Tenure", "Npgsql"],
         ["Tenure.Redis"] = ["Tenure", "StackExchange.Redis"],
         ["Tenure.S3"] = ["Tenure", "AWSSDK.S3"],
+        ["Tenure.ZooKeeper"] = ["Tenure"],
         ["Tenure.Server"] = ["Tenure.Node", "Tenure.Wire", AspNetCore],
-        ["Tenure.Embedded"] = ["Tenure", "Tenure.Server", AspNetCore],
-        ["Tenure.Simulator"] = ["Tenure.Node", "Tenure.Server", "Tenure"],
-        ["Tenure.Cli.Common"] = ["Tenure", "Tenure.Node", "Spectre.Console", "System.CommandLine"],
-        ["Tenure.Lab"] = ["Tenure.Cli.Common", "Tenure.Postgres", "Tenure.Simulator", "HdrHistogram"],
+        ["Tenure.Embedded"] = ["Tenure", "Tenure.Etcd", "Tenure.Server", AspNetCore],
+        ["Tenure.Simulator"] = ["Tenure.Etcd", "Tenure.Node", "Tenure.Server", "Tenure"],
+        ["Tenure.Cli.Common"] = ["Tenure", "Tenure.Etcd", "Tenure.Node", "Spectre.Console", "System.CommandLine"],
+        ["Tenure.Lab"] = ["Tenure.Cli.Common", "Tenure.Postgres", "Tenure.Simulator", "Tenure.ZooKeeper", "HdrHistogram"],
         ["Tenure.Cli"] =
         [
             "Tenure", "Tenure.Embedded", "Tenure.Explain", "Tenure.Kubernetes", "Tenure.Postgres", "Tenure.Server",
-            "Tenure.AzureBlobs", "Tenure.S3",
+            "Tenure.AzureBlobs", "Tenure.S3", "Tenure.Consul", "Tenure.Etcd", "Tenure.ZooKeeper",
             "Tenure.Redis", "StackExchange.Redis",
             "AWSSDK.S3", "Azure.Storage.Blobs", "Cronos", "Google.Protobuf", "Grpc.Net.Client", "Npgsql", "YamlDotNet",
             "TimeZoneConverter",
@@ -78,6 +81,15 @@ public sealed class LayerTests
             ],
             ignoreOrder: true);
     }
+
+    /// <summary>A lock file also lists what the dependencies bring.</summary>
+    [Theory]
+    [InlineData("Tenure")]
+    [InlineData("Tenure.EntityFrameworkCore")]
+    [InlineData("Tenure.Postgres")]
+    public void A_service_on_a_database_gets_neither_gRPC_nor_Protobuf(string project) =>
+        Regex.Matches(Repository.Read($"src/{project}/packages.lock.json"), @"""(Grpc|Google\.Protobuf|tenure\.wire)[\w.]*""")
+            .Select(match => match.Value).ShouldBeEmpty();
 
     [Theory]
     [InlineData("Tenure.Protocols")]

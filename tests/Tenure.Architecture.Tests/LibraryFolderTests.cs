@@ -57,9 +57,12 @@ public sealed partial class LibraryFolderTests
     /// <summary>The library's internals are visible to these packages, but only some are meant for backends.</summary>
     /// <remarks>An election on PostgreSQL can raise a SQL fence in its own statement.</remarks>
     [Theory]
+    [InlineData("Tenure.Consul")]
+    [InlineData("Tenure.Etcd")]
     [InlineData("Tenure.Kubernetes")]
     [InlineData("Tenure.Postgres", "Sql/")]
     [InlineData("Tenure.Redis")]
+    [InlineData("Tenure.ZooKeeper")]
     public void A_backend_package_uses_only_the_internals_for_backends(string package, params string[] also)
     {
         CSharpCompilation backend = Compile(package, $"src/{package}/").AddReferences(Compilation.ToMetadataReference());

@@ -13,10 +13,12 @@ public sealed class PublicApiTests
     [InlineData("Tenure.AzureBlobs")]
     [InlineData("Tenure.Cli.Common")]
     [InlineData("Tenure.Common")]
+    [InlineData("Tenure.Consul")]
     [InlineData("Tenure.Contract")]
     [InlineData("Tenure.Elections")]
     [InlineData("Tenure.Embedded")]
     [InlineData("Tenure.EntityFrameworkCore")]
+    [InlineData("Tenure.Etcd")]
     [InlineData("Tenure.Kubernetes")]
     [InlineData("Tenure.Lab")]
     [InlineData("Tenure.Node")]
@@ -29,6 +31,7 @@ public sealed class PublicApiTests
     [InlineData("Tenure.Simulator")]
     [InlineData("Tenure.Store")]
     [InlineData("Tenure.Wire")]
+    [InlineData("Tenure.ZooKeeper")]
     [InlineData("tenure")]
     public void The_public_api_is_the_approved_one(string assembly) =>
         ShouldBeApproved($"Approved/{assembly}.txt", PublicApi.Describe(Repository.Assembly(assembly)));

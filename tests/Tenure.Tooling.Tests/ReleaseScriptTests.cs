@@ -8,7 +8,8 @@ public sealed class ReleaseScriptTests
     [Fact]
     public async Task Each_package_is_pushed_after_those_that_it_needs()
     {
-        string[] order = ["Tenure", "Tenure.Cli.any", "Tenure.Cli.osx-x64", "Tenure.Redis", "Tenure.Templates", "Tenure.Cli"];
+        string[] order =
+            ["Tenure", "Tenure.Cli.any", "Tenure.Cli.osx-x64", "Tenure.Etcd", "Tenure.Embedded", "Tenure.Templates", "Tenure.Cli"];
         using ScriptTree tree = new();
         await tree.CommitAsync($"git tag v1.2.3-rc.1; {Remote}");
         foreach (string package in order) tree.Write($"artifacts/packages/{package}.1.2.3-rc.1.nupkg", "");

@@ -7,8 +7,8 @@ internal static partial class HostLogMessages
 {
     [LoggerMessage(20, LogLevel.Warning,
         "Election '{Election}' has no backend and works only among the processes of {Reach}. "
-        + "To share it, call UseEtcd, UseKubernetes, "
-        + "UsePostgres or another service; if you want it to be local, call UseLocal()")]
+        + "To share it, add a backend's package, such as Tenure.Postgres or Tenure.Etcd, and call UsePostgres or UseEtcd; "
+        + "if you want it to be local, call UseLocal()")]
     public static partial void HeldAlone(this ILogger logger, string election, string reach);
 
     [LoggerMessage(21, LogLevel.Warning,

@@ -23,8 +23,8 @@ internal static class StartupChecks
     }
 
     public static BrokenOptionsException NoBackend(string election) => new(election, typeof(LeaderElectionOptions), [
-        $"Election '{election}' has no backend, so each machine would elect its own leader: call UsePostgres, UseSql, UseRedis "
-        + "or another backend, or UseLocal() if all replicas share one machine."]);
+        $"Election '{election}' has no backend, so each machine would elect its own leader: call UseSql, UsePostgres (package "
+        + "Tenure.Postgres), UseEtcd (package Tenure.Etcd) or another backend, or UseLocal() if all replicas share one machine."]);
 
     /// <exception cref="BrokenOptionsException">A work cannot be created.</exception>
     public static void CheckWorkload(HostedElection hosted)

@@ -12,9 +12,9 @@ internal static class OptionsReference
     [
         ("Election", "LeaderElectionOptions", "How a candidate takes part. It is the same for all services."),
         ("Schedule", "ScheduleOptions", "RunOnSchedule, or one job in the section of ConfigureJobs"),
-        ("Etcd", "EtcdOptions", "UseEtcd: etcd, or a cluster of `tenure serve`."),
-        ("Consul", "ConsulOptions", "UseConsul"),
-        ("ZooKeeper", "ZooKeeperOptions", "UseZooKeeper"),
+        ("Etcd", "EtcdOptions", "UseEtcd, in the package Tenure.Etcd: etcd, or a cluster of `tenure serve`."),
+        ("Consul", "ConsulOptions", "UseConsul, in the package Tenure.Consul"),
+        ("ZooKeeper", "ZooKeeperOptions", "UseZooKeeper, in the package Tenure.ZooKeeper"),
         ("Postgres", "PostgresOptions", "UsePostgres, in the package Tenure.Postgres"),
         ("Redis", "RedisElectionOptions", "UseRedis, in the package Tenure.Redis. By default it uses the container's multiplexer."),
         ("SqlElection", "SqlElectionOptions", "UseSql, for MySQL, MariaDB and SQLite. It uses the container's DbDataSource."),

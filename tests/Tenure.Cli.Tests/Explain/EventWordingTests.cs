@@ -31,7 +31,10 @@ public sealed partial class EventWordingTests
         ["Owned"] = "3",
     };
 
-    private static readonly MethodInfo[] Methods = [.. typeof(LeaderElection).Assembly.GetTypes()
+    private static readonly Assembly[] Libraries =
+        [typeof(LeaderElection).Assembly, typeof(EtcdOptions).Assembly, typeof(ZooKeeperOptions).Assembly];
+
+    private static readonly MethodInfo[] Methods = [.. Libraries.SelectMany(library => library.GetTypes())
         .SelectMany(type => type.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic))];
 
     private static readonly LoggerMessageAttribute[] Events =

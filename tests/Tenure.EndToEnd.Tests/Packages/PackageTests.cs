@@ -1,3 +1,5 @@
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
 using System.Text.Json;
 
 namespace Tenure.EndToEnd.Tests.Packages;
@@ -11,12 +13,31 @@ public sealed class PackageTests
     {
         IReadOnlyList<Package> packages = await Package.BuildAllAsync();
 
-        string[] assemblies = [.. packages.SelectMany(package => package.Files.Keys).Where(
-            file => file.StartsWith("lib/", StringComparison.Ordinal) && file.EndsWith(".dll", StringComparison.Ordinal))];
+        string[] assemblies = [.. packages.SelectMany(AssembliesOf)];
 
         assemblies.ShouldContain("lib/net10.0/Tenure.Elections.dll");
         assemblies.ShouldContain("lib/net10.0/Tenure.Node.dll");
         assemblies.ShouldBeUnique();
+    }
+
+    [Fact]
+    public async Task A_library_brings_each_of_our_assemblies_that_it_refers_to()
+    {
+        Dictionary<string, Package> libraries = (await Package.BuildAllAsync()).Where(each => each.IsLibrary).ToDictionary(each => each.Id);
+
+        IEnumerable<string> missing =
+            from package in libraries.Values
+            from file in AssembliesOf(package)
+            from name in ReferencesOf(package.Files[file])
+            where name.StartsWith("Tenure.", StringComparison.Ordinal) && !Brings(package, $"lib/net10.0/{name}.dll")
+            select $"{package.Id} lacks {name}";
+
+        missing.ShouldBeEmpty();
+        libraries.Values.Where(package => Brings(package, "lib/net10.0/Tenure.Wire.dll")).Select(package => package.Id)
+            .ShouldBe(["Tenure.Embedded", "Tenure.Etcd"], ignoreOrder: true);
+
+        bool Brings(Package package, string file) => package.Files.ContainsKey(file) || package.Metadata("group").Elements()
+            .Any(dependency => libraries.TryGetValue(dependency.Attribute("id")!.Value, out Package? other) && Brings(other, file));
     }
 
     [Fact]
@@ -81,7 +102,7 @@ public sealed class PackageTests
             [
                 .. from dependency in package.Metadata("group").Elements()
                    let id = dependency.Attribute("id")!.Value
-                   where id != "Tenure"
+                   where id.Split('.')[0] != "Tenure"
                    select $"{id} {dependency.Attribute("version")!.Value}",
             ];
 
@@ -126,5 +147,15 @@ public sealed class PackageTests
             files.Where(file => file.Value.Contains(SourceTree.Root, StringComparison.Ordinal)).Select(file => file.Key)
                 .ShouldBeEmpty(package.Name);
         }
+    }
+
+    private static IEnumerable<string> AssembliesOf(Package package) => package.Files.Keys
+        .Where(file => file.StartsWith("lib/", StringComparison.Ordinal) && file.EndsWith(".dll", StringComparison.Ordinal));
+
+    private static string[] ReferencesOf(string assembly)
+    {
+        using PEReader file = new(new MemoryStream(System.Text.Encoding.Latin1.GetBytes(assembly)));
+        MetadataReader metadata = file.GetMetadataReader();
+        return [.. metadata.AssemblyReferences.Select(handle => metadata.GetString(metadata.GetAssemblyReference(handle).Name))];
     }
 }

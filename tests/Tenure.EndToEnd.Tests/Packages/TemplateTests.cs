@@ -32,6 +32,9 @@ public sealed class TemplateTests
     [Theory]
     [Trait("Category", "Long")]
     [InlineData("postgres", "options.UseNpgsql(")]
+    [InlineData("etcd", "election.UseEtcd(")]
+    [InlineData("zookeeper", "election.UseZooKeeper(")]
+    [InlineData("consul", "election.UseConsul(")]
     [InlineData("kubernetes", "election.UseKubernetes()")]
     public async Task A_new_worker_compiles_for_another_backend(string backend, string call)
     {
