@@ -83,7 +83,7 @@ public static class PostgresLeaderElectionBuilderExtensions
     private static LeaderElectionBuilder Register(this LeaderElectionBuilder builder, Action<PostgresOptions> configure)
     {
         builder.FindDatabase(DatabaseLookup.Named);
-        builder.Services.Configure<PostgresOptions>(builder.Name, postgres => postgres.CreateTable &= builder.CreatesTables());
+        builder.Services.Configure<PostgresOptions>(builder.Name, postgres => postgres.CreateTable &= builder.CreatesTables);
         return builder.Use(configure, (_, context, postgres) => postgres.Connect(context));
     }
 

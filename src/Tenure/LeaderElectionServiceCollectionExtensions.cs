@@ -20,7 +20,7 @@ public static class LeaderElectionServiceCollectionExtensions
     private static readonly ConcurrentDictionary<string, bool> HeldAlone = [];
 
     /// <summary>
-    /// Adds this process as a candidate of an election. Choose the backend on the builder, for example
+    /// Adds this process as a candidate of an election, with its health check and telemetry. Choose the backend on the builder, for example
     /// with <c>UseEtcd</c>. Without a choice, the host starts only in the environment Development, where it behaves as with
     /// <c>UseLocal</c>. The container offers the election as an <see cref="ILeaderElection"/> and an
     /// <see cref="ILeaderStatus"/>, with the election's name as their key, and also without a key if there is only one election.
@@ -31,7 +31,7 @@ public static class LeaderElectionServiceCollectionExtensions
     {
         FencingToken.ThrowIfNotName(name, nameof(name));
         LeaderElectionBuilder builder = new(services, Registry.Add(name, services));
-        services.AddLogging();
+        services.AddLogging().AddTenureDiagnostics();
         ApplicationClients.AddTo(services);
         EarlyChecks.AddTo(services);
         // A real service measures leases by a real clock, so the container's clock, which may be a fake, must not.
@@ -81,10 +81,10 @@ public static class LeaderElectionServiceCollectionExtensions
     {
         services.TryAddSingleton<IFence>(provider => provider.GetRequiredService<FencedDirectory>());
         return services
-            .AddSingleton(_ => Open(path, options, services))
+            .AddSingleton(provider => Open(path, options, ScopesIn(provider, services)))
             .AddSingleton(provider => AsHostFence(provider.GetRequiredService<FencedDirectory>()))
             .AddSingleton<IHostedService>(
-                provider => new FencedDirectoryCheck(provider.GetRequiredService<FencedDirectory>(), services.ElectionNames()));
+                provider => new FencedDirectoryCheck(provider.GetRequiredService<FencedDirectory>(), ScopesIn(provider, services)));
     }
 
     /// <summary>
@@ -101,7 +101,7 @@ public static class LeaderElectionServiceCollectionExtensions
             throw new ArgumentException($"The fenced directory '{serviceKey}' was added before.", nameof(serviceKey));
         services.TryAddKeyedSingleton<IFence>(serviceKey, (provider, key) => provider.GetRequiredKeyedService<FencedDirectory>(key));
         return services
-            .AddKeyedSingleton(serviceKey, (_, _) => Open(path, options, services))
+            .AddKeyedSingleton(serviceKey, (provider, _) => Open(path, options, ScopesIn(provider, services)))
             .AddSingleton(provider => AsHostFence(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey)))
             .AddSingleton<IHostedService>(provider =>
                 new FencedDirectoryCheck(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey), services.ElectionNames()));
@@ -116,11 +116,21 @@ public static class LeaderElectionServiceCollectionExtensions
 
     private static HostFence AsHostFence(FencedDirectory directory) => new(directory, () => directory.Peek().Scope);
 
-    private static FencedDirectory Open(string path, FencedDirectoryOptions? options, IServiceCollection services)
+    /// <summary>Returns the names that a fence can have. An application's jobs stand for it.</summary>
+    private static string[] ScopesIn(IServiceProvider provider, IServiceCollection services) =>
+    [
+        .. services.ElectionNames().SelectMany(name => Registry.Of(provider).Find(name) switch
+        {
+            { Workload: JobSetWorkload set } when set.NamedElections.Any() => set.NamedElections,
+            _ => [name],
+        }),
+    ];
+
+    private static FencedDirectory Open(string path, FencedDirectoryOptions? options, string[] scopes)
     {
         FencedDirectory directory = FencedDirectory.Create(path, options);
         if (directory.IsProvisioned) return directory;
-        FenceException missing = FenceStorage.NotProvisioned(directory.Path, services.ElectionNames() is [var only] ? only : null);
+        FenceException missing = FenceStorage.NotProvisioned(directory.Path, scopes is [var only] ? only : null);
         throw new UnfitFenceException(missing.Problem, missing.Message);
     }
 

@@ -9,7 +9,8 @@ public static class TenureServiceCollectionExtensions
     /// <summary>
     /// Adds the elections, the fences, their tables and the diagnostics of an application, in the database of the container's
     /// <see cref="System.Data.Common.DbDataSource"/>. With EF Core, name the context instead: <c>AddTenure&lt;TContext&gt;</c>.
-    /// Each module can call this with the same name, in any order.
+    /// Without a SQL database, also call <see cref="TenureBuilder.WithoutDatabase"/>. Each module can call this with the same
+    /// name, in any order.
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="name">Identifies the application in its database. All replicas need the same name.</param>

@@ -22,6 +22,10 @@ public static class EntityFrameworkTenureExtensions
         TenureBuilder builder = services.AddTenure(name);
         if (builder.Application.Database is not NamedContexts contexts) builder.Application.Database = contexts = new(builder.Application);
         contexts.Add<TContext>();
+        builder.Application.Require(() => builder.Application.HasDatabase
+            ? null
+            : $"it names {typeof(TContext).DisplayName()} and calls WithoutDatabase: remove one. For only another backend, call "
+                + "ConfigureElections.");
         return builder;
     }
 

@@ -12,7 +12,7 @@ internal enum JobProblem
     /// <summary>A database has lost commits of the job.</summary>
     EffectsLost,
 
-    /// <summary>The replica cannot run the job, for example because its expression is wrong.</summary>
+    /// <summary>The schedule that the replica has read is not valid, so the job keeps its last one.</summary>
     Invalid,
 
     /// <summary>The read has failed, so the job's condition is unknown.</summary>

@@ -15,8 +15,8 @@ internal class ApplicationDatabase(string application)
         host,
         application,
         clients => clients.Keyed<DbDataSource>(key: null) ?? throw new UnknownClientException(
-            "AddTenure found no DbDataSource in the container. Register one, for example with AddNpgsqlDataSource or "
-            + "AddMySqlDataSource, or name a DbContext with AddTenure<TContext>"));
+            "AddTenure found no DbDataSource in the container. Register one, as with AddNpgsqlDataSource, or name a DbContext with "
+            + "AddTenure<TContext>. Without a SQL database, call WithoutDatabase, or use AddLeaderElection for one election"));
 
     /// <summary>Returns the database of the default backend; null if a test has replaced it with one without connections.</summary>
     public virtual DbDataSource? SourceOfElections(IServiceProvider host) => SourceIn(host);

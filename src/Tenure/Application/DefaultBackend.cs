@@ -14,6 +14,13 @@ internal static class DefaultBackend
     /// <exception cref="UnknownClientException">The host has no such database, or lacks its package.</exception>
     public static BackendFactory Choose(IServiceProvider host, HostedApplication application)
     {
+        if (!application.HasDatabase)
+        {
+            throw new UnknownClientException(
+                $"{application} has no backend: in WithoutDatabase, call UseRedis, UseKubernetes or another one, or UseLocal() if all "
+                + "replicas share one machine.");
+        }
+
         if (application.Database.SourceOfElections(host) is not { } source) return InMemory(host);
         using DbConnection connection = source.CreateConnection();
         SqlProvider provider = application.Options.Fence.Dialect is { } dialect

@@ -10,11 +10,12 @@ namespace Tenure.Application;
 /// What all calls of <c>AddTenure</c> with one name have declared. It only fills the registrations of <c>AddLeaderElection</c>.
 /// Modules call in any order, so the database is looked up when the host starts.
 /// </summary>
-internal sealed class HostedApplication
+internal sealed class HostedApplication : IApplication
 {
     private readonly OrderedDictionary<string, LeaderElectionBuilder> _elections = [];
     private readonly List<Action<LeaderElectionBuilder>> _setups = [];
     private readonly Dictionary<string, string> _uses = [];
+    private readonly List<Func<string?>> _requirements = [];
     private readonly Func<string, LeaderElectionBuilder> _addElection;
 
     private HostedApplication(IServiceCollection services, string name, Func<string, LeaderElectionBuilder> addElection)
@@ -41,8 +42,10 @@ internal sealed class HostedApplication
     /// <summary>Null until a module calls <c>UseTenants</c>.</summary>
     public Tenants? Tenants { get; set; }
 
-    /// <summary>The name of a job or a work that needs <see cref="Tenants"/>, if there is one.</summary>
-    public string? TenantWork { get; set; }
+    /// <summary>False once a module has called <c>WithoutDatabase</c>.</summary>
+    public bool HasDatabase { get; set; } = true;
+
+    bool IApplication.CreatesTables => Options.CreateTables;
 
     /// <summary>The registration with the application's name. It owns the steps and the jobs.</summary>
     public LeaderElectionBuilder Own { get; }
@@ -54,7 +57,7 @@ internal sealed class HostedApplication
             .Select(service => (HostedApplication)service.ImplementationInstance!).FirstOrDefault(each => each.Name == name);
         if (found is not null) return found;
         HostedApplication created = new(services, name, addElection);
-        services.AddSingleton(created).AddTenureDiagnostics();
+        services.AddSingleton(created);
         services.TryAddTransient(SqlLeaderElectionBuilderExtensions.Resolve);
         services.TryAddTransient(CreateConnection);
         return created;
@@ -92,6 +95,24 @@ internal sealed class HostedApplication
         foreach (LeaderElectionBuilder election in _elections.Values) setup(election);
     }
 
+    /// <summary>Keeps the host from starting if the function then returns a problem. A later module may add what is missing.</summary>
+    public void Require(Func<string?> problem) => _requirements.Add(problem);
+
+    public string? ProblemOfTransaction(string subject, string alternative) => HasDatabase
+        ? null
+        : $"{subject} needs a SQL transaction, which WithoutDatabase excludes: use {alternative}, and make it safe to repeat.";
+
+    public string? ProblemOfFence(string name) => Options.Jobs.Jobs.GetValueOrDefault(name) switch
+    {
+        { Source: not null } => $"WithFence names '{name}', but each of its tenants has tokens of its own, which one fence cannot keep.",
+        _ => _uses.ContainsKey(name) ? null : $"WithFence names '{name}', which is no job or work of this application.",
+    };
+
+    IFence? IApplication.CreateFence(IServiceProvider host, string election) =>
+        Checked(host).HasDatabase ? Database.CreateFence(host, host.GetRequiredKeyedService<SqlFence>(election), Options.Fence) : null;
+
+    IServiceBinding? IApplication.Extend(IServiceBinding? contexts) => HasDatabase ? new ConnectionBinding(contexts) : contexts;
+
     /// <summary>The container's connection, unless the host has registered its own.</summary>
     private static DbConnection CreateConnection(IServiceProvider scope)
     {
@@ -114,14 +135,11 @@ internal sealed class HostedApplication
     private LeaderElectionBuilder Election(string name)
     {
         if (_elections.TryGetValue(name, out LeaderElectionBuilder? election)) return election;
-        _elections[name] = election = _addElection(name)
+        _elections[name] = election = _addElection(name).Join(this)
             .UseBuiltInBackend((host, context) => host.GetRequiredKeyedService<BackendFactory>(Name)(context));
-        election.CreatesTables = () => Options.CreateTables;
         Services.AddKeyedSingleton<WorkloadGate>(name, (host, _) => host.GetRequiredKeyedService<ApplicationCheck>(Name).WaitAsync);
         Services.AddKeyedSingleton(name, (host, _) => CreateFence(host, election));
         Services.AddSingleton(host => host.GetRequiredKeyedService<SqlFence>(name).Dumps);
-        election.WithFence(host => Checked(host).Database.CreateFence(host, host.GetRequiredKeyedService<SqlFence>(name), Options.Fence));
-        election.JoinApplication(contexts => new ConnectionBinding(contexts));
         // The application's filters follow, and may need a context too.
         election.AddRunFilter((run, next) =>
         {
@@ -165,9 +183,7 @@ internal sealed class HostedApplication
     /// <exception cref="BrokenOptionsException">The modules disagree, or one lacks what another should have added.</exception>
     private HostedApplication Checked(IServiceProvider host)
     {
-        string? problem = Tenants?.Problem(host);
-        if (Tenants is null && TenantWork is not null)
-            problem = $"'{TenantWork}' runs for each tenant, so list the tenants with UseTenants in one module.";
+        string? problem = _requirements.Select(find => find()).OfType<string>().FirstOrDefault() ?? Tenants?.Problem(host);
         if (Options.IsContradictory && host.GetService<BackendOverride>() is null)
             problem = $"{nameof(Options.CreateTables)} is set to both true and false, so set it in one module only.";
         return problem is null ? this : throw new BrokenOptionsException(Name, typeof(TenureOptions), [$"{this}: {problem}"]);

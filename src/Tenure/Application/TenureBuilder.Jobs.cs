@@ -40,6 +40,34 @@ public sealed partial class TenureBuilder
         string name, string schedule, Func<T, Tick, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
         where T : class => Add(CreateJob(name, schedule, run, configure, isAtomic: true) with { TakesTick = true }, perTenant: false);
 
+    /// <summary>
+    /// Reads a job's schedule from your data, so that it can change while the service runs. Each replica reads it every ten seconds, and
+    /// after <see cref="ScheduledJob.RefreshAsync"/>. While it is not valid, or cannot be read, the last valid one stays in use.
+    /// </summary>
+    /// <typeparam name="T">The class that knows the schedule. Each read gets a new object, in its own scope.</typeparam>
+    /// <param name="job">The job's name. In a job with tenants, the schedule is for all that have none of their own.</param>
+    /// <param name="read">Returns the schedule, or null for the one that the job was added with.</param>
+    /// <exception cref="InvalidOperationException">This was called for the job before.</exception>
+    public TenureBuilder UseSchedule<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string job, Func<T, CancellationToken, Task<Schedule?>> read)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(read);
+        return AddReader(Application.Options.Jobs.Schedules, nameof(UseSchedule), job, read);
+    }
+
+    private TenureBuilder AddReader<[DynamicallyAccessedMembers(PublicConstructors)] T, TResult>(
+        Dictionary<string, ScheduleReader<TResult>> readers, string method, string job, Func<T, CancellationToken, Task<TResult>> read)
+        where T : class
+    {
+        if (!readers.TryAdd(job, new((services, token) => read(WorkActivator.Get<T>(services), token), WorkActivator.MissingService<T>)))
+            throw new InvalidOperationException($"{Application} has two calls of {method} for '{job}': keep one.");
+        Application.Require(() => Application.Options.Jobs.Jobs.ContainsKey(job)
+            ? null
+            : $"{method} names '{job}', which is no job of this application.");
+        return this;
+    }
+
     private static Func<T, Tick, CancellationToken, Task> IgnoringTick<T>(Func<T, CancellationToken, Task> run)
     {
         ArgumentNullException.ThrowIfNull(run);
@@ -65,6 +93,8 @@ public sealed partial class TenureBuilder
     private TenureBuilder Add(JobRegistration job, bool perTenant)
     {
         Application.Add(perTenant ? ForEachTenant(job) : job);
+        string plain = perTenant ? nameof(AddTenantJob) : nameof(AddJob);
+        if (job.IsAtomic) Application.Require(() => Application.ProblemOfTransaction($"the atomic job '{job.Name}'", plain));
         return this;
     }
 }

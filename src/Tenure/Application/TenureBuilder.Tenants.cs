@@ -60,6 +60,35 @@ public sealed partial class TenureBuilder
         where T : class =>
         Add(CreateJob(name, schedule, ForTenant(run), configure, isAtomic: true) with { TakesTick = true }, perTenant: true);
 
+    /// <summary>
+    /// Reads the tenants' own schedules for a job, as <see cref="UseSchedule"/> does for a whole job. The tenants remain those of
+    /// <c>UseTenants</c>, and one without an entry has the job's schedule.
+    /// </summary>
+    /// <typeparam name="T">The class that knows the schedules. Each read gets a new object, in its own scope.</typeparam>
+    /// <param name="job">The name of a job with tenants.</param>
+    /// <param name="read">Returns the schedules, by the ids of their tenants.</param>
+    /// <exception cref="InvalidOperationException">This was called for the job before.</exception>
+    [OverloadResolutionPriority(1)] // An async lambda fits both overloads.
+    public TenureBuilder UseTenantSchedules<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string job, Func<T, CancellationToken, Task<IReadOnlyDictionary<string, Schedule>>> read)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(read);
+        Application.Require(() => Application.Options.Jobs.Jobs.GetValueOrDefault(job) is { Source: null }
+            ? $"the job '{job}' has no tenants, so call {nameof(UseSchedule)} for it, not {nameof(UseTenantSchedules)}."
+            : null);
+        return AddReader(Application.Options.Jobs.TenantSchedules, nameof(UseTenantSchedules), job, read);
+    }
+
+    /// <inheritdoc cref="UseTenantSchedules{T}(string, Func{T, CancellationToken, Task{IReadOnlyDictionary{string, Schedule}}})"/>
+    public TenureBuilder UseTenantSchedules<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string job, Func<T, CancellationToken, Task<Dictionary<string, Schedule>>> read)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(read);
+        return UseTenantSchedules<T>(job, async (source, token) => await read(source, token));
+    }
+
     /// <summary>Runs work for each tenant of <c>UseTenants</c>, on one replica at a time. The tenants spread over the replicas.</summary>
     /// <typeparam name="T">The class of the work. Each tenant gets a new object, in its own scope.</typeparam>
     /// <param name="name">Identifies the group of replicas in the database.</param>
@@ -73,7 +102,7 @@ public sealed partial class TenureBuilder
         ArgumentNullException.ThrowIfNull(run);
         LeaderElectionBuilder group = Application.Election(name, "work for each tenant", isShared: false);
         MemberWorkload.Add(group, GroupLayout.Names, configure, RunAsync, ListTenantsAsync, WorkActivator.Check<T>);
-        Application.TenantWork ??= name;
+        RequireTenants(name);
         return this;
 
         Task RunAsync(IServiceProvider services, Partition tenant, Leadership leadership, CancellationToken lost) =>
@@ -91,6 +120,9 @@ public sealed partial class TenureBuilder
         ArgumentNullException.ThrowIfNull(run);
         return (job, tick, token) => run(job, tick.ScheduleName!, tick, token);
     }
+
+    private void RequireTenants(string name) => Application.Require(
+        () => Application.Tenants is null ? $"'{name}' runs for each tenant, so list the tenants with UseTenants in one module." : null);
 
     private Task<IEnumerable<string>> ListTenantsAsync(IServiceProvider services, CancellationToken cancellationToken) =>
         Application.Tenants!.ListAsync(services, cancellationToken);
@@ -114,21 +146,14 @@ public sealed partial class TenureBuilder
 
     private JobRegistration ForEachTenant(JobRegistration job)
     {
-        Application.TenantWork ??= job.Name;
-        return job with { Source = ListAsync, Work = RunAsync };
+        RequireTenants(job.Name);
+        return job with { Source = ListTenantsAsync, Work = RunAsync };
 
         Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
         {
             WorkScope scope = (WorkScope)AutofacProvider.Unwrap(services);
             if (Application.Tenants!.Enter is not null) scope.Own(new TenantPools(Application.Database, scope));
             return job.Work(services, tick, leadership, lost);
-        }
-
-        async Task<IEnumerable<NamedSchedule>> ListAsync(IServiceProvider services, CancellationToken cancellationToken)
-        {
-            // The job's options or the configuration may have replaced the schedule.
-            string expression = Application.Options.Jobs.OptionsOf(job).Expression;
-            return (await ListTenantsAsync(services, cancellationToken)).Select(tenant => new NamedSchedule(tenant, expression));
         }
     }
 }

@@ -55,6 +55,7 @@ public sealed partial class TenureBuilder
         ArgumentNullException.ThrowIfNull(run);
         SeedOptions options = new();
         configure?.Invoke(options);
+        Application.Require(() => Application.ProblemOfTransaction($"the seed '{name}'", nameof(RunAtStartup)));
         Application.Own.Add(new DataStep(Application.Name, name, version, options.WaitTimeout)
         {
             FindFence = hosted => hosted.RegisteredFences.OfType<IDatabaseFence>().FirstOrDefault(),
@@ -84,9 +85,7 @@ public sealed partial class TenureBuilder
     {
         ArgumentNullException.ThrowIfNull(run);
         Leader(name)
-            .Add(new LeaderWork((scope, _, lost) => run(WorkActivator.Get<T>(scope), lost), WorkActivator.Check<T>) { IsUserCode = true })
-            // The host would resign when all works have returned, and run them again. Filters and tests do not see this one.
-            .Add(new LeaderWork((_, _, lost) => Task.Delay(Timeout.Infinite, lost)));
+            .Add(new LeaderWork((scope, _, lost) => run(WorkActivator.Get<T>(scope), lost), WorkActivator.Check<T>) { IsUserCode = true });
         return this;
     }
 
@@ -99,6 +98,38 @@ public sealed partial class TenureBuilder
     /// <param name="filter">Gets the run, and a function that continues it.</param>
     public TenureBuilder AddFilter(Func<RunFilterContext, RunFilterDelegate, Task> filter) =>
         ConfigureElections(election => election.AddRunFilter(filter));
+
+    /// <summary>
+    /// Fences a resource outside SQL for one job or work. The host checks the fence at its start, and raises it before each run. Pass
+    /// <c>Leadership.Current.Token</c> with each write.
+    /// </summary>
+    /// <param name="name">The name of the job or the work, which is also the fence's scope. A job with tenants can have none.</param>
+    /// <param name="fence">Gets the host's services and returns the fence. It is called once.</param>
+    public TenureBuilder WithFence(string name, Func<IServiceProvider, IFence> fence)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(fence);
+        Application.Services.AddSingleton(host => new HostFence(HostFence.Create(fence, host, name), () => name));
+        Application.Require(() => Application.ProblemOfFence(name));
+        return this;
+    }
+
+    /// <inheritdoc cref="WithFence(string, Func{IServiceProvider, IFence})" path="/*[not(self::param[@name='fence'])]"/>
+    /// <typeparam name="TFence">The type under which the container has the fence, as a singleton.</typeparam>
+    public TenureBuilder WithFence<TFence>(string name)
+        where TFence : class, IFence => WithFence(name, host => HostFence.Resolve<TFence>(host, name));
+
+    /// <summary>
+    /// Runs the application without a SQL database. No context or connection is fenced then, and the host does not start with an atomic
+    /// job or a seed.
+    /// </summary>
+    /// <param name="useBackend">Chooses where the elections and the jobs' records are, for example with <c>UseRedis</c>.</param>
+    public TenureBuilder WithoutDatabase(Action<LeaderElectionBuilder> useBackend)
+    {
+        ArgumentNullException.ThrowIfNull(useBackend);
+        Application.HasDatabase = false;
+        return ConfigureElections(useBackend);
+    }
 
     /// <summary>Changes the application's options.</summary>
     public TenureBuilder Configure(Action<TenureOptions> configure)

@@ -50,8 +50,7 @@ internal sealed class MemberWorkload(
             run.ExecuteAsync(hosted.WorkServices, async (scope, lost) =>
             {
                 await CallAsync(scope, partition, lost);
-                if (!hosted.Registration.IsOfApplication) return;
-                // Work of AddTenure that returns is done. It keeps its tenant, but none of its connections.
+                // Work that returns is done. It keeps its partition, but none of its connections.
                 await scope.DisposeAsync();
                 await Task.Delay(Timeout.Infinite, lost);
             });

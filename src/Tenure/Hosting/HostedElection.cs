@@ -7,7 +7,7 @@ namespace Tenure;
 internal sealed class HostedElection(Registration registration, IServiceProvider services) : IWorkSite
 {
     private readonly Lock _gate = new();
-    private readonly List<IFence> _fences = [];
+    private readonly List<IFence?> _fences = [];
 
     public Registration Registration => registration;
 
@@ -24,26 +24,33 @@ internal sealed class HostedElection(Registration registration, IServiceProvider
     /// <summary>Creates the scopes of the works.</summary>
     public WorkServices WorkServices { get; } = new(registration, services);
 
-    /// <summary>The fences of <c>WithFence</c>. Each is created once, when it is first needed.</summary>
+    /// <summary>The fences of the application's database and of <c>WithFence</c>. Each is created once, when it is first needed.</summary>
     public IReadOnlyList<IFence> RegisteredFences
     {
         get
         {
             lock (_gate)
             {
-                foreach (Func<IServiceProvider, IFence> create in registration.Fences.Skip(_fences.Count)) _fences.Add(create(services));
-                return _fences;
+                if (_fences is []) _fences.Add(registration.Application?.CreateFence(services, Name));
+                while (_fences.Count <= registration.Fences.Count) _fences.Add(registration.Fences[_fences.Count - 1](services));
+                return field ??= [.. _fences.OfType<IFence>()];
             }
         }
     }
 
     /// <summary>The fences to raise before a work starts: also each <see cref="HostFence"/> that names this election.</summary>
-    public IReadOnlyList<IFence> Fences => field ??= [.. RegisteredFences.Union(FindHostFences())];
+    public IReadOnlyList<IFence> Fences => field ??= [.. RegisteredFences.Union(FindHostFences([Name])[Name])];
+
+    /// <summary>The fences that only one of the workload's elections has, by its name.</summary>
+    public ILookup<string, IFence> FurtherFences => field ??= FindHostFences(registration.Workload?.NamedElections ?? []);
 
     IWorkScopeFactory IWorkSite.Scopes => WorkServices;
 
     /// <summary>Returns null if the host has no such election.</summary>
     public static HostedElection? Find(IServiceProvider services, string name) => services.GetKeyedService<HostedElection>(name);
+
+    public IReadOnlyList<IFence> FencesOf(string election) =>
+        FurtherFences.Contains(election) ? [.. Fences.Union(FurtherFences[election])] : Fences;
 
     /// <summary>Returns the container's service with this election's name as its key.</summary>
     public TService GetService<TService>()
@@ -65,6 +72,8 @@ internal sealed class HostedElection(Registration registration, IServiceProvider
         }
     }
 
-    private IEnumerable<IFence> FindHostFences() =>
-        services.GetServices<HostFence>().Where(added => added.ReadScope() == Name).Select(added => added.Fence);
+    private ILookup<string, IFence> FindHostFences(IEnumerable<string> elections) => services.GetServices<HostFence>()
+        .Select(added => (Scope: added.ReadScope(), added.Fence))
+        .Where(added => elections.Contains(added.Scope))
+        .ToLookup(added => added.Scope, added => added.Fence);
 }

@@ -17,6 +17,9 @@ internal interface IWorkload
     /// <summary>Whether it campaigns in many elections that share its backend's options, instead of the one with its name.</summary>
     bool HasManyElections => false;
 
+    /// <summary>Those of its many elections that the application has named, and so may give a fence of their own.</summary>
+    IEnumerable<string> NamedElections => [];
+
     /// <summary>The default name of its health check is this word, a hyphen and its own name.</summary>
     string HealthCheckPrefix => ElectionPrefix;
 

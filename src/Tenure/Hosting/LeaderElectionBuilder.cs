@@ -33,8 +33,8 @@ public sealed partial class LeaderElectionBuilder
 
     internal Registration Registration { get; private set; }
 
-    /// <summary>Returns the default of a SQL backend's <c>CreateTable</c>, once the container has been built.</summary>
-    internal Func<bool> CreatesTables { get; set; } = () => true;
+    /// <inheritdoc cref="IApplication.CreatesTables"/>
+    internal bool CreatesTables => Registration.Application?.CreatesTables != false;
 
     /// <summary>Whether the host is a member of a group of this name. It is final only when the container has been built.</summary>
     public bool IsGroup => Registration.HasPartitions;
@@ -101,21 +101,14 @@ public sealed partial class LeaderElectionBuilder
     public LeaderElectionBuilder WithFence(Func<IServiceProvider, IFence> fence)
     {
         ArgumentNullException.ThrowIfNull(fence);
-        Update(Registration with { Fences = [.. Registration.Fences, Create] });
+        Update(Registration with { Fences = [.. Registration.Fences, provider => HostFence.Create(fence, provider, Name)] });
         return AddService();
-
-        IFence Create(IServiceProvider provider) => fence(provider)
-            ?? throw new InvalidOperationException(
-                $"Election '{Name}': the function given to {nameof(WithFence)} returned null.");
     }
 
     /// <inheritdoc cref="WithFence(Func{IServiceProvider, IFence})" path="/summary"/>
     /// <typeparam name="TFence">The type under which the container has the fence, as a singleton.</typeparam>
     public LeaderElectionBuilder WithFence<TFence>()
-        where TFence : class, IFence =>
-        WithFence(provider => provider.GetService<TFence>() ?? throw new InvalidOperationException(
-            $"Election '{Name}': {nameof(WithFence)} found no {typeof(TFence).DisplayName()} in the container. "
-            + "Register the fence with AddSingleton, or pass a function that returns it."));
+        where TFence : class, IFence => WithFence(provider => HostFence.Resolve<TFence>(provider, Name));
 
     /// <summary>
     /// Refuses the database writes that otherwise cause a warning: those through a <c>DbContext</c> that is not fenced,
@@ -144,9 +137,11 @@ public sealed partial class LeaderElectionBuilder
         return this;
     }
 
-    /// <summary>Makes this an election of <c>AddTenure</c>, whose works also get these services fenced.</summary>
-    internal void JoinApplication(Func<IServiceBinding?, IServiceBinding> extend) =>
-        Update(Registration with { IsOfApplication = true, ExtendBinding = extend });
+    internal LeaderElectionBuilder Join(IApplication application)
+    {
+        Update(Registration with { Application = application });
+        return AddService();
+    }
 
     internal void AddFilter(WorkFilter filter) => Update(Registration with { Filters = [.. Registration.Filters, filter] });
 

@@ -22,9 +22,6 @@ internal sealed record Registration(string Name)
     /// <summary>The outermost first.</summary>
     public IReadOnlyList<WorkFilter> Filters { get; init; } = [];
 
-    /// <summary>Adds further services to those that an ORM fences, if there is one.</summary>
-    public Func<IServiceBinding?, IServiceBinding?> ExtendBinding { get; init; } = binding => binding;
-
     /// <summary>The singletons of <c>CreatePerLeadership</c>.</summary>
     public HashSet<Type> PerLeadership { get; private init; } = [];
 
@@ -37,13 +34,13 @@ internal sealed record Registration(string Name)
     /// <summary>Whether further elections share the backend's options, beside those of the workload.</summary>
     public bool HasSiblings { get; init; }
 
-    /// <summary>Whether <c>AddTenure</c> has added it.</summary>
-    public bool IsOfApplication { get; init; }
+    /// <summary>Null unless <c>AddTenure</c> has added it.</summary>
+    public IApplication? Application { get; init; }
 
     /// <summary>Whether it only has the name and the steps of an application, so that nobody campaigns.</summary>
-    public bool IsIdle => IsOfApplication && Workload is null;
+    public bool IsIdle => Application is not null && Workload is null;
 
-    public bool HasFence => Fences.Count > 0;
+    public bool HasFence => Fences.Count > 0 || Application?.HasDatabase == true;
 
     public bool HasPartitions => Workload?.HasPartitions == true;
 

@@ -38,9 +38,8 @@ internal static class StartupChecks
     }
 
     /// <exception cref="UnfitFenceException">The fence does not exist, is damaged or belongs to another election.</exception>
-    public static async Task CheckFenceAsync(HostedElection hosted, IFence fence, CancellationToken cancellationToken)
+    public static async Task CheckFenceAsync(HostedElection hosted, string election, IFence fence, CancellationToken cancellationToken)
     {
-        string election = hosted.Name;
         if (fence is IGroupFence && !hosted.Registration.HasPartitions)
         {
             throw new UnfitFenceException(
@@ -49,10 +48,10 @@ internal static class StartupChecks
                 + "Give WithFence a fence that is not from ForGroup.");
         }
 
-        if (hosted.Registration.Workload?.ProblemOf(fence) is { } problem)
+        if (election == hosted.Name && hosted.Registration.Workload?.ProblemOf(fence) is { } problem)
             throw new UnfitFenceException(FenceProblem.WrongScope, $"Election '{election}': {problem}");
 
-        if (await WaitForStatusAsync(hosted, fence, cancellationToken) is not { } status) return;
+        if (await WaitForStatusAsync(hosted, election, fence, cancellationToken) is not { } status) return;
         if (status.Scope != election)
         {
             throw new UnfitFenceException(
@@ -73,7 +72,8 @@ internal static class StartupChecks
     /// Reads a fence's status, and waits for a missing fence while a service runs that may create it. The host does not wait for a
     /// <see cref="BackgroundService"/>, which may be the migration that creates the fence.
     /// </summary>
-    private static async Task<FenceStatus?> WaitForStatusAsync(HostedElection hosted, IFence fence, CancellationToken cancellationToken)
+    private static async Task<FenceStatus?> WaitForStatusAsync(
+        HostedElection hosted, string election, IFence fence, CancellationToken cancellationToken)
     {
         long began = Stopwatch.GetTimestamp();
         for (bool isFirst = true; ; isFirst = false)
@@ -82,12 +82,12 @@ internal static class StartupChecks
                 [.. hosted.Services.GetServices<IHostedService>().Where(MayMigrate).Select(each => each.GetType().DisplayName())];
             try
             {
-                return await TryGetStatusAsync(hosted, fence, cancellationToken);
+                return await TryGetStatusAsync(hosted, election, fence, cancellationToken);
             }
             catch (UnfitFenceException exception) when (
                 exception.Problem == FenceProblem.NotProvisioned && running is not [] && Stopwatch.GetElapsedTime(began) < MigrationTimeout)
             {
-                if (isFirst) hosted.Logger.FenceAwaited(hosted.Name, MigrationTimeout, string.Join(" or ", running));
+                if (isFirst) hosted.Logger.FenceAwaited(election, MigrationTimeout, string.Join(" or ", running));
                 hosted.Services.GetRequiredService<StartupGate>().Delay();
                 await Task.Delay(MigrationPollInterval, cancellationToken);
             }
@@ -97,10 +97,9 @@ internal static class StartupChecks
             service is BackgroundService { ExecuteTask.IsCompleted: false } and not WorkloadService;
     }
 
-    private static async Task<FenceStatus?> TryGetStatusAsync(HostedElection hosted, IFence fence, CancellationToken cancellationToken)
+    private static async Task<FenceStatus?> TryGetStatusAsync(
+        HostedElection hosted, string election, IFence fence, CancellationToken cancellationToken)
     {
-        string election = hosted.Name;
-
         // The fence may block before its first await, or in a callback of its token.
         CancellationTokenSource abandoned = new();
         Task<FenceStatus> check = Task.Run(async () => await fence.GetStatusAsync(abandoned.Token), cancellationToken);

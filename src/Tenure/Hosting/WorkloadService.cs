@@ -110,7 +110,13 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
     private async Task CheckFencesAsync(CancellationToken cancellationToken)
     {
         if (_areFencesChecked) return;
-        await Task.WhenAll(_fences.Select(fence => StartupChecks.CheckFenceAsync(hosted, fence, cancellationToken)));
+        await Task.WhenAll(
+        [
+            .. _fences.Select(fence => StartupChecks.CheckFenceAsync(hosted, hosted.Name, fence, cancellationToken)),
+            .. from own in hosted.FurtherFences
+               from fence in own
+               select StartupChecks.CheckFenceAsync(hosted, own.Key, fence, cancellationToken),
+        ]);
         _areFencesChecked = true;
     }
 }

@@ -5,8 +5,8 @@ using Tenure.Records;
 namespace Tenure;
 
 /// <summary>
-/// Shows and controls a job, from any process that can reach its election. The container offers a job of
-/// <c>RunOnSchedule</c> with the election's name as its key, and also without a key if there is only one.
+/// Shows and controls a job, from any process that can reach its election. The container offers each job without tenants
+/// with its name as the key, and also without a key if there is only one.
 /// </summary>
 /// <remarks>
 /// The methods throw <see cref="LeaderElectionException"/> if the service cannot be reached. Those that change the job
@@ -51,6 +51,9 @@ public sealed class ScheduledJob
     /// <summary>Whether this host has the job, even if that is disabled or has a wrong schedule.</summary>
     internal Func<bool>? IsDeclared { get; init; }
 
+    /// <summary>Null unless a <see cref="JobSet"/> has opened the job.</summary>
+    internal Func<CancellationToken, Task>? Refresh { get; init; }
+
     private long Now => Timetable.Now(_clock);
 
     /// <summary>
@@ -69,6 +72,15 @@ public sealed class ScheduledJob
         LeaderElection owner = JobHandle.CandidateOf(election) ?? throw IListableRecord.Unsupported();
         return (await JobListing.OfStoreAsync(owner, Advice, cancellationToken)).ToStatuses(owner.Logger);
     }
+
+    /// <summary>
+    /// Makes all replicas read the job's schedule now. Call it after you have saved one. In a running host, it returns when this replica
+    /// has read it.
+    /// </summary>
+    /// <exception cref="FormatException">This job's schedule is not valid, so the last valid one stays in use.</exception>
+    /// <exception cref="InvalidOperationException">This host could not read the schedules, or the job is not from a job set.</exception>
+    public Task RefreshAsync(CancellationToken cancellationToken = default) => Refresh?.Invoke(cancellationToken)
+        ?? throw new InvalidOperationException($"Job '{Name}': to refresh its schedule, open it with JobSet.GetJob.");
 
     /// <summary>Returns the next tick and the last runs, or null if the job is not stored yet, or was removed.</summary>
     public async Task<JobStatus?> GetStatusAsync(CancellationToken cancellationToken = default)
@@ -264,8 +276,7 @@ public sealed class ScheduledJob
         isTransient: false);
 
     private LeaderElectionException FixedName() => new(
-        $"Job '{Name}' cannot be renamed, because its fence would stop it under another name. "
-        + "Only FenceDbContext and WithSqlFence can fence a renamed job",
+        $"Job '{Name}' cannot be renamed, because its fence outside SQL would refuse it under another name",
         isTransient: false);
 
     private LeaderElectionException InUse(string reason) => new(

@@ -6,7 +6,7 @@ public interface ILeaderWork
     /// <summary>
     /// Does the work of the leader. The library calls this method each time that this candidate becomes the leader.
     /// Return soon after <paramref name="lost"/> is cancelled: fences refuse what you write later. If the method
-    /// throws, or all works of the election have returned, the candidate resigns, pauses, and then campaigns again.
+    /// throws, the candidate resigns, pauses, and then campaigns again. If it returns, only the next leader runs it again.
     /// </summary>
     /// <param name="leadership">The leadership. Send its token with every write.</param>
     /// <param name="lost">

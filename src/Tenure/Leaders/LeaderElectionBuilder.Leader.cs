@@ -12,7 +12,7 @@ public sealed partial class LeaderElectionBuilder
     /// </summary>
     /// <remarks>
     /// All works of an election run together, under one leadership. If one throws, the others are cancelled and the host
-    /// resigns. It also resigns when all have returned.
+    /// resigns. A work that returns is done: the host keeps the leadership, and only the next leader runs it again.
     /// </remarks>
     /// <typeparam name="TWork">The type of the work. Each leadership gets a new object, in its own scope.</typeparam>
     public LeaderElectionBuilder RunWhileLeader<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWork>()

@@ -10,11 +10,6 @@ internal static partial class LeaderLogMessages
     public static partial void WorkThrew(this ILogger logger, string election, long token, Exception exception);
 
     [LoggerMessage(10, LogLevel.Information,
-        "Election '{Election}': the leader's work has finished; resigning the leadership with token {Token}")]
+        "Election '{Election}': the leader's work has finished, and only the next leader runs it again; the token {Token} still leads")]
     public static partial void WorkEnded(this ILogger logger, string election, long token);
-
-    [LoggerMessage(287, LogLevel.Warning,
-        "Election '{Election}': the leader's work has returned, and has run again, as it will after each return. To run it once in a "
-        + "leadership, end it with 'await Task.Delay(Timeout.Infinite, lost)', or use AddTenure's RunWhileLeader. To repeat it, use a job")]
-    public static partial void WorkRepeats(this ILogger logger, string election);
 }

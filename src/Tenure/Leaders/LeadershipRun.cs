@@ -11,32 +11,31 @@ internal sealed class LeadershipRun(
     private readonly LeaderPolicy _policy =
         new(hosted.Election, leadership, hosted.Logger, stopping) { Drains = works.Any(work => work.Drains) };
 
-    private int _running = works.Count;
-
     private long TokenNumber => leadership.Token.Number;
 
-    /// <summary>Returns when all works have ended. It never throws.</summary>
+    /// <summary>Returns when the leadership must end, and all works have ended. It never throws.</summary>
     public async Task RunAsync()
     {
         // A log provider may read it to enrich the lines about the outcome.
         Leadership.Current = leadership;
         using WorkRun run = new(_election, leadership, _policy, finishTime: null, stopping);
-        WorkOutcome[] outcomes = [];
-        WorkOutcome whole = await run.RaiseAndExecuteAsync(hosted, async (root, _) => outcomes = await RunAllAsync(run, root));
-        _policy.Report(whole);
-        bool isUninterrupted = leadership.LossReason is null && !stopping.IsCancellationRequested;
+        _policy.Report(await run.RaiseAndExecuteAsync(hosted, (root, lost) => LeadAsync(run, root, lost)));
 
         // Tasks that a work has left running must be cancelled before the lease is released.
         await run.CancelAsync();
-        bool haveAllReturned = outcomes.Append(whole).All(outcome => outcome is WorkOutcome.Returned);
-        if (!haveAllReturned) return;
+    }
 
-        _policy.Log(log => log.WorkEnded(_election.Name, TokenNumber));
-        // A program may stop its host after the first return.
-        UnprotectedWrites once = hosted.WorkServices.Unprotected;
-        if (isUninterrupted && works.All(work => work.IsUserCode) && !once.IsFirst("a return") && once.IsFirst("a repetition"))
-            _policy.Log(log => log.WorkRepeats(_election.Name));
-        if (leadership.LossReason != LossReason.Stalled) _election.Health.Problems.Clear(ElectionProblem.WorkFailing);
+    private async Task LeadAsync(WorkRun whole, WorkScope root, CancellationToken lost)
+    {
+        WorkOutcome[] outcomes = await RunAllAsync(whole, root);
+        if (outcomes.All(outcome => outcome is WorkOutcome.Returned) && !whole.IsCancelled)
+        {
+            _policy.Log(log => log.WorkEnded(_election.Name, TokenNumber));
+            _election.Health.Problems.Clear(ElectionProblem.WorkFailing);
+        }
+
+        // After a resignation, the works would run again at once, here or on another replica.
+        await Task.Delay(Timeout.Infinite, lost).SuppressThrowing();
     }
 
     private Task<WorkOutcome[]> RunAllAsync(WorkRun whole, WorkScope root)
@@ -63,18 +62,17 @@ internal sealed class LeadershipRun(
 
         public Task OnEndedAsync(WorkOutcome outcome)
         {
-            bool isLast = _reported is null && Interlocked.Decrement(ref owner._running) == 0;
             _reported = outcome;
             owner._policy.Report(outcome);
-            if (isLast || outcome is WorkOutcome.Refused or WorkOutcome.Failed) return whole.CancelAsync();
+            if (outcome is WorkOutcome.Refused or WorkOutcome.Failed) return whole.CancelAsync();
             if (!whole.IsCancelled) run.BeginDrain();
             return Task.CompletedTask;
         }
     }
 
     /// <summary>
-    /// Only reports a work that has returned while others run. To end the leadership would stop these on one replica after
-    /// the other, and nothing waits for the disposal until they end.
+    /// Only reports a work that has returned. To end the leadership would stop the others on one replica after the other, and
+    /// nothing waits for the disposal until it ends.
     /// </summary>
     private sealed class ReturnedWork(ElectionContext context, long token) : IDrainPolicy
     {

@@ -35,6 +35,12 @@ internal sealed class Comparison(RepairTarget target)
         {
             List<Fenced> rows = [];
             foreach (IFence fence in target.Fences) rows.AddRange(await ReadAsync(fence, batch, cancellationToken));
+            foreach (Subject job in batch)
+            {
+                foreach (IFence fence in target.FurtherFences?[job.Election] ?? [])
+                    rows.Add(await ReadSingleAsync(job.Election, fence, cancellationToken));
+            }
+
             ILookup<string, Fenced> fenced = rows.ToLookup(row => row.Election);
             foreach (Subject[] some in batch.Chunk(RepairTarget.MaxRequests))
                 found.AddRange((await Task.WhenAll(some.Select(CompareAsync))).SelectMany(each => each).OfType<Difference>());
@@ -111,8 +117,7 @@ internal sealed class Comparison(RepairTarget target)
 
     private async Task<List<Fenced>> ReadAsync(IFence fence, Subject[] batch, CancellationToken cancellationToken)
     {
-        if (fence is not IMultiElectionFence)
-            return [new(target.Name, fence, (await fence.GetStatusAsync(cancellationToken)).Highest?.Number ?? 0)];
+        if (fence is not IMultiElectionFence) return [await ReadSingleAsync(target.Name, fence, cancellationToken)];
         List<Fenced>? rows = fence is IDatabaseFence database ? await database.UseAsync(ReadRowsAsync, cancellationToken) : null;
         HasSkippedFence |= rows is null;
         return rows ?? [];
@@ -142,6 +147,9 @@ internal sealed class Comparison(RepairTarget target)
                 .Select(job => new Fenced(job, fence, tokens.GetValueOrDefault(job), positions.GetValueOrDefault(job)))];
         }
     }
+
+    private static async Task<Fenced> ReadSingleAsync(string election, IFence fence, CancellationToken cancellationToken) =>
+        new(election, fence, (await fence.GetStatusAsync(cancellationToken)).Highest?.Number ?? 0);
 
     private static bool HasRun(Subject job, Dictionary<string, long> tokens) =>
         tokens.GetValueOrDefault(job.Election) > 0 || job.State?.Commits is not null;

@@ -13,6 +13,9 @@ internal sealed record RepairTarget(LeaderElection Owner, IReadOnlyList<IFence> 
 
     public string Name => Owner.Name;
 
+    /// <inheritdoc cref="HostedElection.FurtherFences"/>
+    public ILookup<string, IFence>? FurtherFences { get; init; }
+
     public bool IsGroup { get; init; }
 
     /// <summary>Whether its elections may have the records of jobs. A login may lack the permission for others.</summary>
@@ -32,6 +35,7 @@ internal sealed record RepairTarget(LeaderElection Owner, IReadOnlyList<IFence> 
     public static RepairTarget Of(HostedElection hosted) =>
         new(hosted.Election, hosted.Fences, JobWork.ClockOf(hosted.Services, hosted.Name))
         {
+            FurtherFences = hosted.FurtherFences,
             IsGroup = hosted.Registration.HasPartitions,
             HasJobs = hosted.Registration.Workload is JobSetWorkload || JobWork.IsIn(hosted.Registration),
             IsHosted = true,

@@ -36,7 +36,7 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
     /// <param name="isFormer">Whether a successor raises them again.</param>
     public static async Task<TestLeadership> BeginAsync(HostedElection hosted, string scope, bool isFormer)
     {
-        long highest = await ReadHighestAsync(hosted);
+        long highest = await ReadHighestAsync(hosted.FencesOf(scope));
         TestLeadership leader = new(hosted, scope, highest, isFormer);
         await leader.RaiseAsync(leader.Leadership.Token);
         if (isFormer) await leader.RaiseAsync(leader.NextToken(scope, highest, "another-replica", writes: null));
@@ -71,10 +71,10 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
 
     public ValueTask DisposeAsync() => Leadership.DisposeAsync();
 
-    private static async Task<long> ReadHighestAsync(HostedElection hosted)
+    private static async Task<long> ReadHighestAsync(IReadOnlyList<IFence> fences)
     {
         List<FencingToken?> tokens = [];
-        foreach (IFence fence in hosted.Fences)
+        foreach (IFence fence in fences)
         {
             tokens.Add((await fence.GetStatusAsync()).Highest);
             if (fence is IMultiElectionFence shared and not IGroupFence) tokens.AddRange(await shared.ListTokensAsync(default));
@@ -93,7 +93,8 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
         return token;
     }
 
-    private Task RaiseAsync(FencingToken token) => TimedRaise.RaiseAsync(_hosted.Fences, token, _hosted.Election.Runtime, default);
+    private Task RaiseAsync(FencingToken token) =>
+        TimedRaise.RaiseAsync(_hosted.FencesOf(token.Scope), token, _hosted.Election.Runtime, default);
 
     private void OnRefused()
     {

@@ -8,7 +8,7 @@ const jobProblems = {
   Failing: "failing",
   Conflict: "replicas have different schedules",
   EffectsLost: "database has lost effects: use Repair",
-  Invalid: "cannot run",
+  Invalid: "schedule rejected",
   Unreachable: "unknown",
 };
 const skipReasons = {

@@ -30,7 +30,7 @@ internal sealed class SetReplica(Shop shop, Release release, string name) : Libr
         if (Shop.Scenario.Tenants > 0)
         {
             JobDefinition template = Define(AuditScenario.Source, Shop.SourcePolicy, Schedule.Never);
-            dispatcher.AddSource(template, _ => Task.FromResult<IEnumerable<NamedSchedule>>(ReadTenants()));
+            dispatcher.AddSource(template with { HasTenants = true }, _ => Task.FromResult<IEnumerable<NamedSchedule>>(ReadTenants()));
         }
 
         dispatcher.Update(Release.Jobs.Select(job => Define(job.Key, Shop.Jobs[job.Key].Policy, job.Value.Expression)), dropped: []);

@@ -30,6 +30,6 @@ internal sealed class FencedDirectoryCheck : IHostedService
         throw new UnfitFenceException(
             FenceProblem.WrongScope,
             $"'{directory.Path}' has a fence for the election '{fence.Scope}', but this host has "
-            + $"'{string.Join("', '", elections)}'. {advice}");
+            + $"'{string.Join("', '", elections.Take(20))}'. {advice}");
     }
 }

@@ -7,10 +7,9 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class LeaderElectionHealthChecksBuilderExtensions
 {
     /// <summary>
-    /// Adds a check of one election that was added with <c>AddLeaderElection</c>. The check is healthy while this
-    /// process leads or waits for its turn. It is degraded while the backend cannot be reached, nobody leads,
-    /// the work keeps failing, a fence refuses the leader's token, or the election's job is overdue or failing. It is unhealthy
-    /// when trying again cannot help.
+    /// Replaces the check of an election, a group or an application's jobs, to give it a name, a status or tags. The check is healthy
+    /// while this process leads or waits for its turn. It is degraded while the backend cannot be reached, nobody leads, the work keeps
+    /// failing, a fence refuses the leader's token, or a job is overdue or failing. It is unhealthy when trying again cannot help.
     /// </summary>
     /// <param name="builder">The builder that the check is added to.</param>
     /// <param name="election">The election's name.</param>
@@ -26,6 +25,7 @@ public static class LeaderElectionHealthChecksBuilderExtensions
         IEnumerable<string>? tags = null)
     {
         builder.RequireAtStartup<ILeaderElection>("election", election);
+        builder.Services.AddKeyedSingleton(election, new OwnHealthCheck());
         return builder.Add(new HealthCheckRegistration(
             name ?? $"election-{election}",
             provider => new LeaderElectionHealthCheck(provider.Election(election)),

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
 
@@ -16,7 +17,7 @@ internal sealed class MissingHealthChecks(IServiceProvider services) : IPostConf
         foreach (Registration election in Registry.Of(services).Registrations)
         {
             string usual = $"{election.Workload?.HealthCheckPrefix ?? IWorkload.ElectionPrefix}-{election.Name}";
-            if (own.Contains(usual)) continue;
+            if (own.Contains(usual) || services.GetKeyedService<OwnHealthCheck>(election.Name) is not null) continue;
             string free = usual;
             for (int number = 2; !taken.Add(free); number++) free = $"{usual}-{number}";
             options.Registrations.Add(new HealthCheckRegistration(
@@ -24,3 +25,6 @@ internal sealed class MissingHealthChecks(IServiceProvider services) : IPostConf
         }
     }
 }
+
+/// <summary>In the container, with an election's name as its key, it shows that the application has added that check itself.</summary>
+internal sealed class OwnHealthCheck;

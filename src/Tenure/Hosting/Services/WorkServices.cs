@@ -12,7 +12,7 @@ namespace Tenure;
 /// <summary>Decides how the works of one election get the host's services: see docs/dev/adr/0048.</summary>
 internal sealed class WorkServices(Registration election, IServiceProvider host) : IWorkScopeFactory
 {
-    private readonly IServiceBinding? _binding = election.ExtendBinding(host.GetKeyedService<IServiceBinding>(election.Name));
+    private readonly IServiceBinding? _binding = BindingOf(election, host.GetKeyedService<IServiceBinding>(election.Name));
     private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, bool> _examined = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, bool> _requested = new(concurrencyLevel: 1, capacity: 0);
@@ -39,8 +39,8 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
 
     public IReadOnlyList<WorkFilter> Filters => election.Filters;
 
-    /// <inheritdoc cref="Registration.IsOfApplication"/>
-    public bool IsOfApplication => election.IsOfApplication;
+    /// <summary>Whether <c>AddTenure</c> fences the container's connections.</summary>
+    public bool IsOfApplication => election.Application?.HasDatabase == true;
 
     public bool HasBinding => _binding is not null;
 
@@ -169,6 +169,9 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         ParametersOf(fenced, key: null)
             .FirstOrDefault(node => !node.Type.IsAssignableTo(ignored) && CanWrite(node, seen: []))?.Type;
 
+    private static IServiceBinding? BindingOf(Registration election, IServiceBinding? contexts) =>
+        election.Application?.Extend(contexts) ?? contexts;
+
     private static ILogger CreateLogger(IServiceProvider host) =>
         host.GetRequiredService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category);
 
@@ -231,7 +234,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// </summary>
     private string? FindHeldConnection(ServiceNode singleton, Type implementation)
     {
-        return !election.IsOfApplication ? null : _heldConnections.GetOrAdd(singleton, _ => Holds(implementation, singleton.Key, seen: [])
+        return !IsOfApplication ? null : _heldConnections.GetOrAdd(singleton, _ => Holds(implementation, singleton.Key, seen: [])
             ? $"The singleton {singleton.Type.DisplayName()} has a DbDataSource or a connection, which cannot be fenced for the work of "
                 + $"'{election.Name}': register it with AddScoped, or give it a keyed one if it only reads."
             : null);

@@ -79,7 +79,8 @@ internal sealed class WorkRun : IDisposable
     /// <summary>Raises the fences, so that the work's first read sees all writes of former leaders, and then runs the work.</summary>
     public async Task<WorkOutcome> RaiseAndExecuteAsync(IWorkSite site, Func<WorkScope, CancellationToken, Task> work)
     {
-        WorkOutcome raise = await ExecuteAsync(token => TimedRaise.RaiseAsync(site.Fences, Leadership.Token, _election.Runtime, token));
+        IReadOnlyList<IFence> fences = site.FencesOf(Leadership.Token.Scope);
+        WorkOutcome raise = await ExecuteAsync(token => TimedRaise.RaiseAsync(fences, Leadership.Token, _election.Runtime, token));
         return raise is WorkOutcome.Returned ? await ExecuteCoreAsync(site.Scopes, work) : raise;
     }
 

@@ -92,7 +92,8 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
 
     private static Timetable ParseCron(string text, TimeZoneInfo zone)
     {
-        string[] fields = text.Split(' ');
+        string[] fields = WithoutEveryYear(text.Split(' '));
+        text = string.Join(' ', fields);
         if (ProblemOf(fields) is { } problem) throw new FormatException(problem);
         CronExpression cron;
         try
@@ -115,6 +116,10 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
         long? NextMatch(long time) =>
             cron.GetNextOccurrence(DateTimeOffset.FromUnixTimeMilliseconds(time), TimeZoneInfo.Utc)?.ToUnixTimeMilliseconds();
     }
+
+    /// <summary>Drops the seventh field of Quartz. Only a <c>?</c> shows that a numbered day is Quartz's, which is then refused.</summary>
+    private static string[] WithoutEveryYear(string[] fields) =>
+        fields is [_, _, _, var day, _, var weekday, "*"] && (day == "?" || !NumberedDay().IsMatch(weekday)) ? fields[..^1] : fields;
 
     /// <summary>
     /// Replaces a step over a whole field with 0. In a crontab, <c>*/60</c> is the minute 0 and <c>*/24</c> the hour 0. Cronos refuses

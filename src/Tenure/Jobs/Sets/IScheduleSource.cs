@@ -12,8 +12,3 @@ public interface IScheduleSource
     Task<IEnumerable<NamedSchedule>> GetSchedulesAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>One schedule of an <see cref="IScheduleSource"/>. It becomes the job <c>JOB:NAME</c>.</summary>
-/// <param name="Name">Case-sensitive, with 1 to 128 characters. The work gets it as <see cref="Tick.ScheduleName"/>.</param>
-/// <param name="Expression">See <see cref="ScheduleOptions.Expression"/>.</param>
-/// <param name="TimeZone">The id of a time zone; by default that of the job's options.</param>
-public sealed record NamedSchedule(string Name, string Expression, string? TimeZone = null);

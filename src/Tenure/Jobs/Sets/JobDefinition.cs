@@ -11,12 +11,19 @@ internal sealed record JobDefinition(
     string Name, ScheduleOptions Options, SchedulePlan? Plan, Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> Work)
 {
     public const int MaxNameLength = 200;
+    public const int MaxTenantLength = 128;
 
     /// <inheritdoc cref="Tick.ScheduleName"/>
     public string? ScheduleName { get; init; }
 
-    /// <summary>Why the schedule that a source has returned cannot be used.</summary>
-    public string? Error { get; init; }
+    /// <summary>Whether it is the template of a job for each tenant, or one of those jobs.</summary>
+    public bool HasTenants { get; init; }
+
+    /// <summary>Whether each replica reads its schedule from a source, and so may have a newer one than the others.</summary>
+    public bool HasSource { get; init; }
+
+    /// <inheritdoc cref="NamedSchedule.Rejection"/>
+    public string? Rejection { get; init; }
 
     /// <summary>Whether its source no longer lists it.</summary>
     public bool IsDropped { get; init; }
@@ -29,6 +36,14 @@ internal sealed record JobDefinition(
 
     public SchedulePlan? PlanIn(string set, string election) =>
         Plan is null ? null : Plan with { Set = set, Election = election, Name = election == Name ? null : Name };
+
+    /// <summary>Whether a template can have a job for this name of its source.</summary>
+    public bool Accepts(string? name) => !HasTenants
+        || (FencingToken.IsName(name) && name.Length <= MaxTenantLength && OptionRules.IsUnicode(name)
+            && NameOf(Name, name).Length <= MaxNameLength);
+
+    /// <summary>Returns a template's job for a name of its source.</summary>
+    public JobDefinition For(string name) => HasTenants ? this with { Name = NameOf(Name, name), ScheduleName = name } : this;
 
     /// <summary>The parts that <see cref="NameOf"/> has joined. The tenant stays encoded. Without a colon, the source is empty.</summary>
     public static (string Source, string Tenant) Split(string name) =>

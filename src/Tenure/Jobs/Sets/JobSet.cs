@@ -4,8 +4,8 @@ using Tenure.Protocols.Schedules;
 namespace Tenure;
 
 /// <summary>
-/// Lists and opens the jobs of <c>AddJobs</c>, from any process that can reach their store. The container offers it with the
-/// set's name as its key, and also without a key if there is only one set.
+/// Lists and opens the jobs of an application, from any process that can reach their store. The container offers it with the
+/// application's name as its key, and also without a key if only one has jobs.
 /// </summary>
 /// <remarks>The methods throw <see cref="LeaderElectionException"/> if the service cannot be reached.</remarks>
 public sealed class JobSet
@@ -40,15 +40,23 @@ public sealed class JobSet
     public ScheduledJob GetJob(string name)
     {
         FencingToken.ThrowIfNotName(name, nameof(name));
-        return new ScheduledJob(_election, name, _clock, FindPlan) { IsDeclared = () => _hosted?.Dispatcher.Find(name) is not null };
+        return new ScheduledJob(_election, name, _clock, FindPlan)
+        {
+            IsDeclared = () => _hosted?.Dispatcher.Find(name) is not null,
+            Refresh = async cancellationToken =>
+            {
+                await ReadSourcesAsync(cancellationToken);
+                ThrowIfRejected(_hosted?.Dispatcher.Find(name)?.Definition);
+            },
+        };
 
         SchedulePlan? FindPlan() =>
             _hosted?.Dispatcher.Find(name) is { } job ? job.Definition.PlanIn(Name, job.Election ?? job.Definition.FormerName!) : null;
     }
 
-    /// <summary>Opens one job of <c>AddForEach</c>.</summary>
-    /// <param name="name">The name that was given to <c>AddForEach</c>.</param>
-    /// <param name="scheduleName">A name that its source returns, such as a tenant.</param>
+    /// <summary>Opens one tenant's job.</summary>
+    /// <param name="name">The name that was given to <c>AddTenantJob</c> or <c>AddAtomicTenantJob</c>.</param>
+    /// <param name="scheduleName">The tenant.</param>
     public ScheduledJob GetJob(string name, string scheduleName)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -68,21 +76,18 @@ public sealed class JobSet
     }
 
     /// <summary>
-    /// Makes all replicas read the sources of <c>AddForEach</c> now. In a running host, it returns when this replica has read them.
+    /// Makes all replicas read the tenants and the schedules now. In a running host, it returns when this replica has read them.
     /// </summary>
-    /// <exception cref="InvalidOperationException">A source of this host has failed.</exception>
-    public async Task RefreshAsync(CancellationToken cancellationToken = default)
-    {
-        CallerContext.Leave();
-        if (_hosted is not null) await _hosted.RefreshAsync(cancellationToken);
-        await _catalog.AnnounceAsync([CatalogChannel.Sources], cancellationToken);
-    }
+    /// <exception cref="InvalidOperationException">This host could not read them.</exception>
+    /// <exception cref="FormatException">It has found a changed schedule that is not valid. All other changes apply.</exception>
+    public async Task RefreshAsync(CancellationToken cancellationToken = default) =>
+        ThrowIfRejected((await ReadSourcesAsync(cancellationToken)).FirstOrDefault());
 
     /// <summary>Returns this host's jobs as it last saw them. It sends nothing.</summary>
     internal IEnumerable<JobOverview> GetOverview() => _hosted!.Dispatcher.GetJobs().Select(_hosted.Monitor.Overview);
 
     /// <summary>Reads the jobs that only the catalog has.</summary>
-    /// <param name="disabledSources">The names of this host's disabled calls of <c>AddForEach</c>, which declare their tenants.</param>
+    /// <param name="disabledSources">The names of this host's disabled tenant jobs, which declare their tenants.</param>
     /// <param name="cancellationToken">Ends the requests.</param>
     internal async Task<IReadOnlyList<JobOverview>> ReadUnregisteredAsync(
         IReadOnlySet<string> disabledSources, CancellationToken cancellationToken)
@@ -108,5 +113,18 @@ public sealed class JobSet
                 return job with { Finding = new(JobProblem.Unreadable, exception.Message) };
             }
         }
+    }
+
+    private static void ThrowIfRejected(JobDefinition? job)
+    {
+        if (job?.Rejection is { } reason) throw new FormatException($"Job '{job.Name}' keeps its last valid schedule, because {reason}.");
+    }
+
+    private async Task<JobDefinition[]> ReadSourcesAsync(CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        JobDefinition[] rejected = _hosted is null ? [] : await _hosted.RefreshAsync(cancellationToken);
+        await _catalog.AnnounceAsync([CatalogChannel.Sources], cancellationToken);
+        return rejected;
     }
 }

@@ -82,9 +82,9 @@ public static class JobSetBuilderExtensions
         this LeaderElectionBuilder builder, string name, Action<ScheduleOptions>? configure = null)
         where TWork : class, IScheduledWork
         where TSource : class, IScheduleSource =>
-        Register(builder, name, new(name, Schedule.Never, configure, RunAsync<TWork>)
+        Register(ReadSchedules(builder, name, ReadAsync<TSource>), name, new(name, Schedule.Never, configure, RunAsync<TWork>)
         {
-            Source = ReadAsync<TSource>,
+            Source = async (services, token) => (await ReadAsync<TSource>(services, token)).Select(each => each.Name),
             Problem = hosted => WorkActivator.Check<TWork>(hosted) ?? WorkActivator.MissingService<TSource>(hosted.Services),
         });
 
@@ -103,7 +103,20 @@ public static class JobSetBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(source);
         ArgumentNullException.ThrowIfNull(work);
-        return Register(builder, name, new(name, Schedule.Never, configure, work) { Source = source });
+        return Register(ReadSchedules(builder, name, source), name, new(name, Schedule.Never, configure, work)
+        {
+            Source = async (services, token) => (await source(services, token)).Select(each => each.Name),
+        });
+    }
+
+    private static LeaderElectionBuilder ReadSchedules(
+        LeaderElectionBuilder builder, string name, Func<IServiceProvider, CancellationToken, Task<IEnumerable<NamedSchedule>>> source)
+    {
+        WorkloadOf(builder).TenantSchedules[name] = new(
+            async (services, token) => (await source(services, token)).DistinctBy(each => each.Name)
+                .ToDictionary(each => each.Name, each => new Schedule(each.Expression, each.TimeZone)),
+            _ => null);
+        return builder;
     }
 
     /// <summary>Sets options for all jobs of the set, also for those that were added before. A job's own options override them.</summary>

@@ -1,6 +1,6 @@
 namespace Tenure;
 
-/// <summary>How a replica runs the jobs of <c>AddJobs</c>. Their lease is in <see cref="LeaderElectionOptions"/>.</summary>
+/// <summary>How a replica runs an application's jobs. Their lease is in <see cref="LeaderElectionOptions"/>.</summary>
 public sealed class JobSetOptions : IOptionTable
 {
     /// <summary>The jobs of one set, including those of its sources.</summary>
@@ -14,7 +14,7 @@ public sealed class JobSetOptions : IOptionTable
     /// </summary>
     public int? MaxConcurrentRuns { get; set; }
 
-    /// <summary>How often this replica reads each source of <c>AddForEach</c>; by default every ten seconds.</summary>
+    /// <summary>How often this replica reads the tenants and the schedules of its jobs; by default every ten seconds.</summary>
     public TimeSpan SourceInterval { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>

@@ -1,25 +1,25 @@
 using Tenure.Protocols;
+using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
-/// <summary>Polls the source of one <c>AddForEach</c>, and keeps the dispatcher's jobs equal to its list.</summary>
+/// <summary>Polls the tenants and the schedules of one declared job, and keeps the dispatcher's jobs equal to that list.</summary>
 /// <param name="dispatcher">Runs the jobs.</param>
 /// <param name="template">The name, the options and the code that all these jobs share.</param>
 /// <param name="source">Returns the list.</param>
 /// <param name="interval">The time between two reads.</param>
 internal sealed class ScheduleList(
     JobDispatcher dispatcher, JobDefinition template, Func<CancellationToken, Task<IEnumerable<NamedSchedule>>> source, TimeSpan interval)
-    : ListPoller<NamedSchedule>(source, JobSetOptions.MaxJobs, interval, dispatcher.Set.Runtime)
+    : ListPoller<NamedSchedule>(
+        new ScheduleCheck(dispatcher.Set, template, source).ReadAsync, JobSetOptions.MaxJobs, interval, dispatcher.Set.Runtime)
 {
-    private const int MaxNameLength = 128;
-
     /// <summary>How many invalid schedules of one read are logged. The health check counts all of them.</summary>
     private const int MaxLogged = 20;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, JobDefinition> _jobs = [];
-    private TaskCompletionSource<Exception?> _nextRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private TaskCompletionSource<Exception?>? _read;
+    private TaskCompletionSource<SourceRead> _nextRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource<SourceRead>? _read;
     private bool _isNextReadRequested;
     private bool _isReadRequested;
     private bool _hasGrownSinceRequest;
@@ -31,13 +31,14 @@ internal sealed class ScheduleList(
     {
         get
         {
-            string?[] problems = [_isSlow ? "does not respond" : _problem, Stored.Problem];
+            string?[] problems = [_isSlow ? "does not respond" : _problem, Stored?.Problem];
             string text = string.Join("; it also ", problems.OfType<string>());
             return text.Length == 0 ? null : new(JobSetMonitor.SourceFailing, $"the source of '{template.Name}' {text}");
         }
     }
 
-    public StoredNames Stored { get; } = new(dispatcher, template);
+    /// <summary>Null for a job without tenants.</summary>
+    public StoredNames? Stored { get; } = template.HasTenants ? new(dispatcher, template) : null;
 
     protected override RemovalHold Hold => field ??= new(Interval);
 
@@ -46,10 +47,10 @@ internal sealed class ScheduleList(
     /// <summary>Each source has its own, so that a read of another one does not count as its recovery.</summary>
     private FailureLog Failures => field ??= new(template.Name, Context.Log, Context.Runtime.Time);
 
-    /// <summary>Returns after a read that begins after the call, with its failure or null.</summary>
-    public Task<Exception?> ReadNowAsync()
+    /// <summary>Returns after a read that begins after the call.</summary>
+    public Task<SourceRead> ReadNowAsync()
     {
-        Task<Exception?> read;
+        Task<SourceRead> read;
         lock (_gate)
         {
             read = _nextRead.Task;
@@ -76,36 +77,33 @@ internal sealed class ScheduleList(
     protected override bool OnRead(NamedSchedule[] items)
     {
         Failures.Recovered();
-        Dictionary<string, ScheduleKey?> listed = new(items.Length);
+        Dictionary<string, ScheduleKey> listed = new(items.Length);
         int ignored = 0;
-        foreach (NamedSchedule? item in items)
+        foreach (NamedSchedule item in items)
         {
-            if (!IsValid(item?.Name))
-            {
-                ignored++;
-                continue;
-            }
-
-            ScheduleKey schedule = new(item!.Expression ?? "", item.TimeZone ?? template.Options.TimeZone);
-            if (!listed.TryAdd(item.Name, schedule) && listed[item.Name] != schedule) listed[item.Name] = null;
+            if (IsValid(item.Name)) listed[item.Name] = new(item.Expression, item.TimeZone ?? template.Options.TimeZone, item.Rejection);
+            else ignored++;
         }
 
         string? problem = ignored == 0
             ? null
-            : $"has {ignored} names that are ignored; a name needs 1 to {MaxNameLength} characters, without control characters";
+            : $"has {ignored} names that are ignored; a name needs 1 to {JobDefinition.MaxTenantLength} characters, "
+                + "without control characters";
 
         CountIfRequested(hasAddedNames: !listed.Keys.All(_jobs.ContainsKey));
         if (!Hold.IsHolding) _countBeforeDoubt = _jobs.Count;
         int room = JobSetOptions.MaxJobs - dispatcher.GetJobs().Length;
-        Apply(listed, Hold.Apply(_jobs.Keys, listed.Keys, maxCount: _jobs.Count + room, Now));
+        // A job without tenants has had its place since the start.
+        if (!template.HasTenants) room = 1;
+        JobDefinition[] rejected = Apply(listed, Hold.Apply(_jobs.Keys, listed.Keys, maxCount: _jobs.Count + room, Now));
         string outlook = listed.Count > 0 ? RemovalHold.Outlook : "if the list stays empty, their jobs stop, but remain stored";
         if (Hold.IsHolding) problem = $"has lost over half of its {_countBeforeDoubt} names; {outlook}";
 
         if (problem is not null && problem != _problem) Context.Log.SourceSuspect(Context.Name, template.Name, problem);
-        Stored.Listed(_jobs.Count);
+        Stored?.Listed(_jobs.Count);
         _problem = problem;
         _isSlow = false;
-        _read!.SetResult(null);
+        _read!.SetResult(new(Failure: null, rejected));
         return !Hold.IsHolding;
     }
 
@@ -114,7 +112,7 @@ internal sealed class ScheduleList(
         Failures.For($"{template.Name}: {exception.Message}").SourceFailed(Context.Name, template.Name, exception);
         _problem = Describe(exception);
         _isSlow = false;
-        _read!.SetResult(exception);
+        _read!.SetResult(new(exception, Rejected: []));
     }
 
     /// <summary>
@@ -129,50 +127,49 @@ internal sealed class ScheduleList(
         _hasGrownSinceRequest = false;
     }
 
-    private bool IsValid(string? name) => name is not null && (_jobs.ContainsKey(name)
-        || (FencingToken.IsName(name) && name.Length <= MaxNameLength && OptionRules.IsUnicode(name)
-            && JobDefinition.NameOf(template.Name, name).Length <= JobDefinition.MaxNameLength));
+    private bool IsValid(string? name) => name is not null && (_jobs.ContainsKey(name) || template.Accepts(name));
 
-    /// <param name="listed">The schedule of each name; null if the source has several.</param>
+    /// <summary>Returns the jobs whose schedules are newly rejected.</summary>
+    /// <param name="listed">The schedule of each name.</param>
     /// <param name="names">The names that have a job from now on. One that is not listed keeps its schedule.</param>
-    private void Apply(Dictionary<string, ScheduleKey?> listed, HashSet<string> names)
+    private JobDefinition[] Apply(Dictionary<string, ScheduleKey> listed, HashSet<string> names)
     {
         Dictionary<ScheduleKey, JobDefinition> shared = [];
-        List<JobDefinition> changed = [];
-        foreach ((string name, ScheduleKey? schedule) in listed.Where(each => names.Contains(each.Key)))
+        Dictionary<string, JobDefinition> changed = [];
+        foreach ((string name, ScheduleKey schedule) in listed.Where(each => names.Contains(each.Key)))
         {
             if (_jobs.TryGetValue(name, out JobDefinition? known) && ScheduleOf(known) == schedule) continue;
-            changed.Add(DefinitionOf(schedule) with { Name = JobDefinition.NameOf(template.Name, name), ScheduleName = name });
+            if (!shared.TryGetValue(schedule, out JobDefinition? definition)) shared[schedule] = definition = Define(schedule);
+            changed.Add(name, definition.For(name));
         }
 
         string[] dropped = [.. _jobs.Keys.Where(name => !names.Contains(name))];
-        if (changed.Count + dropped.Length == 0) return;
-        dispatcher.Update(changed, [.. dropped.Select(name => _jobs[name].Name)], keepsRecords: listed.Count == 0);
+        if (changed.Count + dropped.Length == 0) return [];
+        dispatcher.Update(changed.Values, [.. dropped.Select(name => _jobs[name].Name)], keepsRecords: listed.Count == 0);
         foreach (string name in dropped) _jobs.Remove(name);
-        foreach (JobDefinition job in changed) _jobs[job.ScheduleName!] = job;
+        foreach ((string name, JobDefinition job) in changed) _jobs[name] = job;
 
-        Context.Log.SourceChanged(Context.Name, template.Name, _jobs.Count, changed.Count, dropped.Length);
-        foreach (JobDefinition job in changed.Where(job => job.Error is not null).Take(MaxLogged))
-            Context.Log.ScheduleInvalid(Context.Name, job.Name, job.Error!);
-
-        JobDefinition DefinitionOf(ScheduleKey? schedule)
-        {
-            if (schedule is not { } key) return template with { Plan = null, Error = "its source has several different schedules for it" };
-            return shared.TryGetValue(key, out JobDefinition? definition) ? definition : shared[key] = Define(key);
-        }
+        if (template.HasTenants) Context.Log.SourceChanged(Context.Name, template.Name, _jobs.Count, changed.Count, dropped.Length);
+        JobDefinition[] rejected = [.. changed.Values.Where(job => job.Rejection is not null)];
+        foreach (JobDefinition job in rejected.Take(MaxLogged)) Context.Log.ScheduleInvalid(Context.Name, job.Name, job.Rejection!);
+        return rejected;
     }
 
-    private ScheduleKey? ScheduleOf(JobDefinition job) =>
-        job.Options == template.Options ? null : new ScheduleKey(job.Options.Expression, job.Options.TimeZone);
+    private static ScheduleKey ScheduleOf(JobDefinition job) => new(job.Options.Expression, job.Options.TimeZone, job.Rejection);
 
     private JobDefinition Define(ScheduleKey schedule)
     {
         ScheduleOptions options = template.Options.Copy();
         options.Expression = schedule.Expression;
         options.TimeZone = schedule.TimeZone;
-        string? error = options.Problems().FirstOrDefault()?.TrimEnd('.');
-        return template with { Options = options, Plan = error is null ? options.ToPlan(Context.Options) : null, Error = error };
+        SchedulePlan plan = options.ToPlan(Context.Options) with { HasFixedName = template.Plan!.HasFixedName };
+        return template with { Options = options, Plan = plan, HasSource = true, Rejection = schedule.Rejection };
     }
 
-    private readonly record struct ScheduleKey(string Expression, string TimeZone);
+    private readonly record struct ScheduleKey(string Expression, string TimeZone, string? Rejection);
 }
+
+/// <summary>The result of one read of a <see cref="ScheduleList"/>.</summary>
+/// <param name="Failure">Why the last list stays in use.</param>
+/// <param name="Rejected">The jobs whose schedules have changed, and are not valid.</param>
+internal sealed record SourceRead(Exception? Failure, JobDefinition[] Rejected);

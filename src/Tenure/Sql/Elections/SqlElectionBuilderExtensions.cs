@@ -103,7 +103,7 @@ public static class SqlElectionBuilderExtensions
         Action<SqlElectionOptions>? configure)
     {
         builder.Services.AddKeyedSingleton(builder.Name, (services, _) => connection(services));
-        return builder.Use<SqlElectionOptions>((sql => sql.CreateTable &= builder.CreatesTables()) + configure, (services, context, sql) =>
+        return builder.Use<SqlElectionOptions>((sql => sql.CreateTable &= builder.CreatesTables) + configure, (services, context, sql) =>
             sql.Connect(context, services.GetRequiredKeyedService<ReservedConnection>(builder.Name)));
     }
 }

@@ -75,7 +75,7 @@ internal static partial class JobSetLogMessages
     [LoggerMessage(345, LogLevel.Warning, "Job set '{Election}': the source of '{Job}' {Problem}")]
     public static partial void SourceSuspect(this ILogger logger, string election, string job, string problem);
 
-    [LoggerMessage(346, LogLevel.Error, "Job set '{Election}': job '{Job}' does not run until its source is corrected: {Reason}")]
+    [LoggerMessage(346, LogLevel.Error, "Job set '{Election}': job '{Job}' keeps its last valid schedule: {Reason}")]
     public static partial void ScheduleInvalid(this ILogger logger, string election, string job, string reason);
 
     [LoggerMessage(347, LogLevel.Information, "Job set '{Election}': job '{Job}' is not enabled on this replica")]

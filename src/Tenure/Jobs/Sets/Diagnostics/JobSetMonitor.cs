@@ -94,11 +94,11 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
 
     private IEnumerable<JobFinding> FindingsOf(TrackedJob job)
     {
-        JobDefinition definition = job.Definition;
-        if (definition.Error is not null) return [new(JobProblem.Invalid, definition.Error)];
-        if (definition.Plan is null) return [];
+        if (job.Definition.Plan is null) return [];
 
         IEnumerable<JobFinding> findings = Report(job).Findings();
+        if (job.Definition.Rejection is { } rejection)
+            findings = findings.Append(new(JobProblem.Invalid, $"it keeps its last valid schedule, because {rejection}"));
         if (HasLateRequest(job)) findings = findings.Append(new(JobProblem.Overdue, "a requested run waits for a free slot"));
         return job.Known.Failure is { Kind: Unreadable } failure ? findings.Prepend(new(JobProblem.Unreadable, failure.Message)) : findings;
     }

@@ -163,7 +163,7 @@ internal sealed partial class JobDispatcher
         List<Task> loops =
         [
             Catalog.WatchAsync(OnAnnounced, token), Catalog.WriteAsync(token), DispatchAsync(token), SweepAsync(token),
-            new BacklogWatch(this).RunAsync(token), .. _sources.Select(source => source.Stored.RunAsync(token)),
+            new BacklogWatch(this).RunAsync(token), .. _sources.Select(source => source.Stored?.RunAsync(token)).OfType<Task>(),
         ];
         if (Retention is not null) loops.Add(Retention.RunAsync(token));
         Task first = await Task.WhenAny(loops);

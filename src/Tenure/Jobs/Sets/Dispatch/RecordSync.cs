@@ -34,7 +34,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     /// <summary>Whether the job was dropped while another replica runs it.</summary>
     public bool HasLeftDuringRun { get; private set; }
 
-    private bool HasSource => _definition.ScheduleName is not null;
+    private bool HasSource => _definition.HasSource;
 
     private long Given => _hasLeftAlias ? dispatcher.Now : job.Given.Instant;
 
@@ -108,7 +108,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         if (Known.Rules is not { } rules) return;
         if (HasSource && rules.IsReplaced && !before.Rules!.IsReplaced) dispatcher.RefreshSources();
 
-        // The other replicas learn of a tenant's new schedule from their source.
+        // The other replicas learn of such a job's new schedule from their source.
         bool hasChangedSchedule = before.Rules!.IsNew && !rules.IsNew && before.State is not null;
         if (hasChangedSchedule && !HasSource) dispatcher.Catalog.Announce(Candidate.Name);
         if (before.State is { IsRemoved: true } && !state.IsRemoved) dispatcher.Catalog.SetListed(Candidate.Name, isListed: true);
@@ -147,7 +147,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     private async Task<bool> TryLeaveAliasAsync(string election, CancellationToken cancellationToken)
     {
         // An alias for the same tenant is from a rename of the source, and a second job would repeat each tick.
-        bool mayFree = HasSource && _definition.FormerName is null
+        bool mayFree = _definition.HasTenants && _definition.FormerName is null
             && JobDefinition.Split(election).Tenant != JobDefinition.Split(job.Name).Tenant;
         bool isTaken = dispatcher.Find(election) is { } other && other.Name != job.Name;
         bool isFree = election == job.Name || (mayFree && await JobAlias.TryFreeAsync(Set, job.Name, isTaken, cancellationToken));

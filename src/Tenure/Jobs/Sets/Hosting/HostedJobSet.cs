@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
@@ -25,13 +26,20 @@ internal sealed class HostedJobSet
         {
             JobDefinition definition = DefineOrShare(job, workload, shared);
             BrokenOptionsException.ThrowIfAny(job.Name, definition.Options, ClaimNames(definition, workload, names));
-            if (job.Source is null) definitions.Add(definition);
-            else Dispatcher.AddSource(definition, token => ReadAsync(job, token));
+            if (hosted.FurtherFences.Contains(job.Name)) definition = WithFixedName(definition);
+            bool readsSchedule = definition.Plan is not null && workload.Schedules.ContainsKey(job.Name);
+            if (readsSchedule || definition.HasTenants) Dispatcher.AddSource(definition, token => ReadAsync(definition, token));
+
+            // Until its schedule has been read, the declared one must not start a tick.
+            if (!definition.HasTenants) definitions.Add(readsSchedule ? definition with { Plan = null } : definition);
         }
 
         Dispatcher.Update(definitions, dropped: []);
         Monitor = new JobSetMonitor(Dispatcher, options.ToleratesFailedJobs);
         hosted.Election.Health.SetMonitor(Monitor);
+
+        Task<IEnumerable<NamedSchedule>> ReadAsync(JobDefinition job, CancellationToken abandoned) =>
+            SourceScope.ReadAsync(hosted, (scope, token) => workload.ReadSchedulesAsync(job, scope, token), abandoned);
     }
 
     public JobDispatcher Dispatcher { get; }
@@ -46,14 +54,24 @@ internal sealed class HostedJobSet
     }
 
     /// <summary>Returns at once if the host has not started or has stopped. It reads its sources when it starts.</summary>
+    /// <returns>The jobs whose schedules have changed, and are not valid.</returns>
     /// <exception cref="InvalidOperationException">A source has failed.</exception>
-    public async Task RefreshAsync(CancellationToken cancellationToken)
+    public async Task<JobDefinition[]> RefreshAsync(CancellationToken cancellationToken)
     {
-        if (_hosted.Services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.IsCancellationRequested == false) return;
-        Task<Exception?[]> reads = Task.WhenAll(Dispatcher.Sources.Select(source => source.ReadNowAsync()));
-        if (await Task.WhenAny(reads, Dispatcher.Stopping).WaitAsync(cancellationToken) != reads) return;
-        if ((await reads).OfType<Exception>().FirstOrDefault() is { } failure)
+        if (_hosted.Services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.IsCancellationRequested == false) return [];
+        Task<SourceRead[]> reads = Task.WhenAll(Dispatcher.Sources.Select(source => source.ReadNowAsync()));
+        if (await Task.WhenAny(reads, Dispatcher.Stopping).WaitAsync(cancellationToken) != reads) return [];
+        if ((await reads).Select(read => read.Failure).OfType<Exception>().FirstOrDefault() is { } failure)
             throw new InvalidOperationException($"Job set '{_hosted.Name}': a source has failed: {failure.Message}", failure);
+        return [.. (await reads).SelectMany(read => read.Rejected)];
+    }
+
+    /// <summary>A renamed job has the tokens of its first name, which a fence for the new one would refuse.</summary>
+    private static JobDefinition WithFixedName(JobDefinition job)
+    {
+        const string Problem = "FormerName: a job with a fence outside SQL cannot be renamed, so keep its first name.";
+        BrokenOptionsException.ThrowIfAny(job.Name, job.Options, job.FormerName is null ? [] : [Problem]);
+        return job.Plan is { } plan ? job with { Plan = plan with { HasFixedName = true } } : job;
     }
 
     /// <summary>
@@ -99,9 +117,7 @@ internal sealed class HostedJobSet
     private JobDefinition Define(JobRegistration job, ScheduleOptions options)
     {
         _hosted.Services.GetRequiredService<BoundDurations>().Check(options);
-        return new(job.Name, options, options.Enabled ? options.ToPlan(_hosted.Election.Options) : null, job.Work);
+        SchedulePlan? plan = options.Enabled ? options.ToPlan(_hosted.Election.Options) : null;
+        return new(job.Name, options, plan, job.Work) { HasTenants = job.Source is not null };
     }
-
-    private Task<IEnumerable<NamedSchedule>> ReadAsync(JobRegistration job, CancellationToken abandoned) => SourceScope.ReadAsync(
-        _hosted, async (scope, token) => ScheduleList.Collect(await job.Source!(scope, token), JobSetOptions.MaxJobs), abandoned);
 }

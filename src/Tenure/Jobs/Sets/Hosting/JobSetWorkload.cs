@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Tenure.Jobs;
 
-/// <summary>One call of <c>Add</c> or <c>AddForEach</c>.</summary>
+/// <summary>One declared job.</summary>
 /// <param name="Name">The job's name.</param>
 /// <param name="Expression">Its schedule.</param>
 /// <param name="Configure">Sets its other options.</param>
@@ -16,7 +16,8 @@ internal sealed record JobRegistration(
     /// <summary>Returns why the job could never run in this host, or null.</summary>
     public Func<HostedElection, string?>? Problem { get; init; }
 
-    public Func<IServiceProvider, CancellationToken, Task<IEnumerable<NamedSchedule>>>? Source { get; init; }
+    /// <summary>Lists the tenants; null for a job without any.</summary>
+    public Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>>? Source { get; init; }
 
     public bool IsAtomic { get; init; }
 
@@ -24,10 +25,22 @@ internal sealed record JobRegistration(
     public bool TakesTick { get; init; }
 }
 
-/// <summary>What the application has declared with <c>AddJobs</c>.</summary>
+/// <summary>Reads schedules with a class of the application.</summary>
+/// <param name="ReadAsync">Gets the services of a scope of its own.</param>
+/// <param name="Problem">Returns why the host cannot create the class, or null.</param>
+internal sealed record ScheduleReader<T>(
+    Func<IServiceProvider, CancellationToken, Task<T>> ReadAsync, Func<IServiceProvider, string?> Problem);
+
+/// <summary>The jobs that an application has declared.</summary>
 internal sealed class JobSetWorkload : IWorkload
 {
     public OrderedDictionary<string, JobRegistration> Jobs { get; } = [];
+
+    /// <summary>The calls of <c>UseSchedule</c>, by their jobs.</summary>
+    public Dictionary<string, ScheduleReader<Schedule?>> Schedules { get; } = [];
+
+    /// <summary>The calls of <c>UseTenantSchedules</c>, by their jobs.</summary>
+    public Dictionary<string, ScheduleReader<IReadOnlyDictionary<string, Schedule>>> TenantSchedules { get; } = [];
 
     public Action<ScheduleOptions>? Defaults { get; set; }
 
@@ -40,18 +53,21 @@ internal sealed class JobSetWorkload : IWorkload
 
     public string HealthCheckPrefix => "jobs";
 
+    public IEnumerable<string> NamedElections => Jobs.Values.Where(job => job.Source is null).Select(job => job.Name);
+
     public string? ProblemOf(IFence fence) => fence is IMultiElectionFence
         ? null
-        : $"{fence.GetType().DisplayName()} keeps one token, but each job has its own. Use FenceDbContext or WithSqlFence, "
-            + "or register the job that needs this fence by itself, with AddLeaderElection and RunOnSchedule.";
+        : $"{fence.GetType().DisplayName()} keeps one token, but each job has its own. Give it to one job, with WithFence(\"JOB\", ...).";
 
     public IEnumerable<string> StartupProblems(HostedElection hosted)
     {
         IEnumerable<string?> ofWorks = Jobs.Values.Select(job => job.Problem).Distinct().Select(problem => problem?.Invoke(hosted));
+        IEnumerable<string?> ofReaders = Schedules.Values.Select(reader => reader.Problem)
+            .Concat(TenantSchedules.Values.Select(reader => reader.Problem)).Select(problem => problem(hosted.Services));
         string? preference = hosted.Election.Options.Preference == Preference.None
             ? null
             : $"{nameof(Preference)}: the replicas of a job set are equal; leave it out.";
-        string?[] problems = [.. ofWorks, .. UnknownSections(), preference, hosted.CheckRecords<HostedJobSet>("A job set")];
+        string?[] problems = [.. ofWorks, .. ofReaders, .. UnknownSections(), preference, hosted.CheckRecords<HostedJobSet>("A job set")];
         return problems.OfType<string>();
     }
 
@@ -71,11 +87,29 @@ internal sealed class JobSetWorkload : IWorkload
         foreach (IConfigurationSection section in Configurations.Select(all => all.GetSection(job.Name)).Where(own => own.Exists()))
             options.Read(job.Name, section);
 
-        IEnumerable<string> problems = options.Problems();
-        if (job is { Source: not null, Expression: Schedule.Never } && options.Expression != job.Expression)
-            problems = problems.Append($"{nameof(options.Expression)}: the job's source has the expressions; leave it out.");
-        BrokenOptionsException.ThrowIfAny(job.Name, options, problems);
+        BrokenOptionsException.ThrowIfAny(job.Name, options, options.Problems());
         return options;
+    }
+
+    /// <summary>Reads the tenants first, so that one which is stored together with its schedule never gets another.</summary>
+    /// <param name="job">Has the declared schedule.</param>
+    /// <param name="scope">The services of this read.</param>
+    /// <param name="cancellationToken">Ends the read.</param>
+    public async Task<NamedSchedule[]> ReadSchedulesAsync(JobDefinition job, IServiceProvider scope, CancellationToken cancellationToken)
+    {
+        string[] names = Jobs[job.Name].Source is { } list
+            ? ListPoller<string>.Collect(await list(scope, cancellationToken), JobSetOptions.MaxJobs)
+            : [""];
+        Schedule? common = Schedules.TryGetValue(job.Name, out var ofJob) ? await ofJob.ReadAsync(scope, cancellationToken) : null;
+        IReadOnlyDictionary<string, Schedule>? own =
+            TenantSchedules.TryGetValue(job.Name, out var ofTenants) ? await ofTenants.ReadAsync(scope, cancellationToken) : null;
+        common ??= new(job.Options.Expression);
+        return
+        [
+            .. from name in names
+               let schedule = (name is null ? null : own?.GetValueOrDefault(name)) ?? common
+               select new NamedSchedule(name, schedule.Expression, schedule.TimeZoneOr(job.Options.TimeZone)),
+        ];
     }
 
     /// <summary>
