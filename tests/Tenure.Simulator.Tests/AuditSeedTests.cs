@@ -9,7 +9,7 @@ public sealed class AuditSeedTests() : SeedSuite("simulator audits", firstSeeds:
 
     private protected override string[] Situations =>
     [
-        "kill", "stop", "downtime", "outage", "rolling deployment", "canary", "rollback", "upgrade", "changed schedule",
+        "kill", "stop", "downtime", "outage", "rolling deployment", "canary", "rollback", "changed schedule",
         "added job", "removed job", "former name", "tenant changes its schedule", "tenant signs up", "tenant leaves",
         "tenant returns", "empty source", "release finds no tenants", "pause", "resume", "rename", "remove", "run now",
         "work ends its process", "owed tick has an entry", "failed tick", "skipped as Missed", "skipped as Paused",

@@ -17,7 +17,7 @@ public sealed class ScheduleSeedTests() : SeedSuite("simulator schedules", first
         "start never ran", "stop between a start and its run", "stop during a run", "ticks skipped as Paused",
         "ticks skipped with Latest", "ticks skipped with None", "deletion", "rollback", "attempt repeated after a data loss",
         "lease ahead of a slot", "takeover without a slot",
-        "lease on demand", "job waits for a slot", "conflict acknowledged", "old writer", "hung work given up",
+        "lease on demand", "job waits for a slot", "conflict acknowledged", "hung work given up",
         "next tick replaces a retry", "rerun finds its effect Missing", "rerun finds its effect Unknown",
         "rerun finds its effect Whole", "retry of a rerun", "run cancelled", "run times out", "start delayed by jitter",
         "stop uses no attempt", "tick survives a changed expression", "ticks skipped as RecordLost",

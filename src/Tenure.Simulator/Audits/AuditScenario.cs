@@ -6,11 +6,11 @@ namespace Tenure.Simulator.Audits;
 /// <summary>What the seed decides about an audited application before it starts.</summary>
 /// <param name="IsSet">False if the application has one job with <c>RunOnSchedule</c>.</param>
 /// <param name="Tenants">How many it has at first. Without any, it has no source.</param>
-/// <param name="HasOldReleases">Whether some of its releases have the library of 8227fb2.</param>
+/// <param name="HasOldRecords">Whether its jobs begin with records that have only the fields of the first release.</param>
 /// <param name="HourlyPermille">The share of the schedules that have one tick in an hour.</param>
 /// <param name="LongPermille">The share of the runs that take minutes.</param>
 internal sealed record AuditScenario(
-    bool IsSet, int Jobs, int Tenants, int Slots, bool HasOldReleases, int HourlyPermille, int FailurePermille, int LongPermille)
+    bool IsSet, int Jobs, int Tenants, int Slots, bool HasOldRecords, int HourlyPermille, int FailurePermille, int LongPermille)
 {
     public const string Set = "shop";
     public const string Source = "bill";
@@ -42,7 +42,7 @@ internal sealed record AuditScenario(
         int tenants = isSet ? random.Pick([0, 0, 2, 2, 3]) : 0;
         int jobs = !isSet ? 1 : tenants == 0 ? 1 + random.Below(2) : random.Pick([0, 0, 1]);
         return new(
-            isSet, jobs, tenants, Slots: random.Pick([1, 1, 2, 10]), HasOldReleases: isSet && random.Chance(250),
+            isSet, jobs, tenants, Slots: random.Pick([1, 1, 2, 10]), HasOldRecords: isSet && random.Chance(250),
             HourlyPermille: random.Pick([0, 300, 1000]), FailurePermille: random.Pick([0, 100, 400]),
             LongPermille: random.Pick([0, 100, 300]));
     }

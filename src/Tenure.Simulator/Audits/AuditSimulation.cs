@@ -37,6 +37,9 @@ internal sealed class AuditSimulation
         _accounts = _shop.Jobs.Keys.ToDictionary(job => job, job => new JobAccount(_shop, job));
         _health = new HealthAudit(_shop, _accounts);
         _events = new ShopEvents(_shop, random);
+        if (!_shop.Scenario.HasOldRecords) return;
+        foreach ((string job, MinuteSchedule schedule) in _events.Platform.Release.Jobs)
+            _world.Store.Open(Internals.RecordOf(job)).TryWrite(Internals.OldRecordOf(schedule), expected: null);
     }
 
     private bool HasOpenTicks => _shop.Jobs.Values.Any(job => new TickAudit(_shop, job, _accounts[job.Name]).Open(LastTick).Any());

@@ -9,7 +9,7 @@ internal sealed class AttemptChecker(RecordWorld world, ScheduleScenario job, Ru
     private const int MaxFreeStops = 10;
     private const long HeartbeatInterval = 20_000;
 
-    /// <summary>The runs that have used no attempt. An old writer makes the record forget them.</summary>
+    /// <summary>The runs that have used no attempt.</summary>
     private readonly HashSet<RunId> _free = [];
 
     public void Written(ScheduleState before, ScheduleWrite write, RunState? started)
@@ -42,7 +42,7 @@ internal sealed class AttemptChecker(RecordWorld world, ScheduleScenario job, Ru
 
     private static int StopsWith(RunState run) => run.Stops + (run.IsStopped ? 1 : 0);
 
-    /// <summary>A run without a result has lasted until its next heartbeat at most. An old writer drops that.</summary>
+    /// <summary>A run without a result has lasted until its next heartbeat at most.</summary>
     private static long EndOf(RunState run) => run.Ended ?? (run.AliveAt + HeartbeatInterval) ?? long.MaxValue;
 
     private bool IsMissed(long due, long now) => job.Missed == MissedTicks.None && now - due >= ScheduleScenario.Grace;

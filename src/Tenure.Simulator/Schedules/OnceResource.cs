@@ -22,9 +22,8 @@ internal sealed class OnceResource
 
     /// <summary>Commits the effect of a tick, unless the library's rule skips it. The model itself accepts any duplicate.</summary>
     /// <exception cref="FenceRefusedException">A later leader has raised the fence.</exception>
-    /// <param name="isOldVersion">Whether the position advances without an entry in the commit history.</param>
     /// <returns>What the library's rule has found. The tick has its effect only if that was missing.</returns>
-    public TickEffect Commit(FencingToken token, Tick tick, bool isOldVersion)
+    public TickEffect Commit(FencingToken token, Tick tick)
     {
         Raise(token);
         long time = tick.Time.ToUnixTimeMilliseconds();
@@ -38,15 +37,19 @@ internal sealed class OnceResource
         else
         {
             _position = time;
-            if (!isOldVersion)
-            {
-                Array.ForEach(CommitHistory.Advance(time, position, _recorded), _commits.Push);
-                _recorded = time;
-            }
+            Array.ForEach(CommitHistory.Advance(time, position, _recorded), _commits.Push);
+            _recorded = time;
         }
 
         _effects.Add(time);
         return TickEffect.Missing;
+    }
+
+    /// <summary>Commits a tick as version 0.1.535 did, which kept no commit history.</summary>
+    public void AdvanceWithoutHistory(long tick)
+    {
+        _position = tick;
+        _effects.Add(tick);
     }
 
     public int EffectsOf(long tick) => _effects.Count(effect => effect == tick);

@@ -81,12 +81,11 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
     /// <summary>The transaction of the work. It throws what the library would.</summary>
     public void Commit(JobRun run, Tick tick)
     {
-        bool isOldVersion = job.HasOldWriter && !tick.IsRerun && run.Runner.Random.Chance(300);
-        TickEffect found = Database.Commit(run.Leadership.Token, tick, isOldVersion);
+        TickEffect found = Database.Commit(run.Leadership.Token, tick);
         if (Database.EffectsOf(run.Id.Tick) > 1) world.Report("one-effect", $"{run} has a second effect");
         if (tick.IsRerun) world.Reach($"rerun finds its effect {found}");
         if (found != TickEffect.Unknown) return;
-        if (!job.HasOldWriter) world.Report("rerun", $"{run} is refused, although the commit history has each commit");
+        if (!job.HasOldRecord) world.Report("rerun", $"{run} is refused, although the commit history has each commit");
         throw new InvalidOperationException("The database does not know whether the tick has had its effect.");
     }
 

@@ -30,14 +30,7 @@ internal sealed class ScheduleChecker
         Skips = new SkipChecker(world, job);
         Others = new OtherJobs(world, job.OtherJobs);
         _attempts = new AttemptChecker(world, job, Runs);
-        if (job.HasMoved)
-        {
-            Cadence cadence = job.Cadence ?? Cadence.All[0];
-            long cursor = SimulatedTime.Origin.ToUnixTimeMilliseconds() - Grace - (3 * cadence.Period);
-            State = new(cadence.Expression, "UTC", ForeignToken, cursor, cadence.After(cursor), 0, null, false, null, false, []);
-            world.Store.Data.TryWrite(RecordEnvelope.Wrap(ScheduleFormat.Write(State), Guid.Empty), expected: null);
-        }
-
+        if (job.HasMoved || job.HasOldRecord) StoreFirstRecord();
         world.Store.Data.Changed = OnWritten;
     }
 
@@ -78,19 +71,21 @@ internal sealed class ScheduleChecker
         Runs.Restored(State);
     }
 
-    /// <summary>Writes the record as version 0.1.535 does. All rules then apply from what is left.</summary>
-    public void DropNewFields()
-    {
-        if (_world.Store.Data.Content is not { } content) return;
-        _world.CountFault("old writer", "the job's record");
-        Replace(OldWriter.Rewrite(content, mark: new Guid(_history.Count, 1, 0, new byte[8])));
-        _history.Add((_world.Store.Data.Content, _pauses));
-    }
-
     /// <summary>Whether only fields differ that a replica may write without the lease.</summary>
     private static bool IsAnnotation(ScheduleState before, ScheduleState after) =>
         before.Token == after.Token && before.Last == after.Last && ScheduleFormat.Write(before)
             .SequenceEqual(ScheduleFormat.Write(after with { Set = before.Set, Rival = before.Rival }));
+
+    /// <summary>The record has only the fields that each release knows. A job that has moved has also missed some ticks.</summary>
+    private void StoreFirstRecord()
+    {
+        Cadence cadence = _job.Cadence ?? Cadence.All[0];
+        long cursor = SimulatedTime.Origin.ToUnixTimeMilliseconds() - (_job.HasMoved ? Grace + (3 * cadence.Period) : 0);
+        long token = _job.HasMoved ? ForeignToken : 1;
+        State = new(cadence.Expression, "UTC", token, cursor, cadence.After(cursor), 0, null, false, null, false, []);
+        _world.Store.Data.TryWrite(RecordEnvelope.Wrap(ScheduleFormat.Write(State), Guid.Empty), expected: null);
+        if (_job.HasOldRecord) Runs.Database.AdvanceWithoutHistory(cadence.After(cursor - cadence.Period));
+    }
 
     private void Replace(VersionedContent? content)
     {

@@ -47,8 +47,8 @@ internal sealed record ScheduleScenario(
 
     public bool RetryUntilNextTick { get; init; }
 
-    /// <summary>Whether version 0.1.535 also writes to the record and the database.</summary>
-    public bool HasOldWriter { get; init; }
+    /// <summary>Whether the job begins with what version 0.1.535 has left: a short record, and a position without a history.</summary>
+    public bool HasOldRecord { get; init; }
 
     /// <summary>Whether all runs are long, and a deployment stops each of them.</summary>
     public bool IsDeploying { get; init; }
@@ -71,7 +71,7 @@ internal sealed record ScheduleScenario(
         Jitter = random.Pick([0, 0, 0, 1500, 10_000]),
         SkipWhileRunning = random.Chance(250),
         RetryUntilNextTick = random.Chance(300),
-        HasOldWriter = random.Chance(300),
+        HasOldRecord = random.Chance(300),
         IsDeploying = random.Chance(100),
     };
 

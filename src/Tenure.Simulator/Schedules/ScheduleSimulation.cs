@@ -68,8 +68,6 @@ internal sealed class ScheduleSimulation
             _world.Scheduler.At(time, () => Inject(_random.Pick(AllFaults), _random.Pick(_fleet.Current)));
         }
 
-        for (int left = _job.HasOldWriter ? 1 + _random.Below(12) : 0; left > 0; left--)
-            _world.Scheduler.At(_random.Between(TimeSpan.Zero, Unrest), _checker.DropNewFields);
         if (_job.Cadence is null && _random.Chance(600))
             _world.Scheduler.At(_random.Between(Unrest / 2, Unrest), ScaleIn);
         if (ScheduleScenario.LossOf(_world.Seed) is not DataLoss.None and var loss)

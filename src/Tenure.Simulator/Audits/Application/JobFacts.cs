@@ -55,9 +55,6 @@ internal enum RemovalCause
 {
     Operator,
     TenantLeft,
-
-    /// <summary>8227fb2 takes an empty list for the removal of all tenants.</summary>
-    EmptyListOnOldReplica,
 }
 
 /// <summary>One call of a job's work. It ends when the work or its process does.</summary>

@@ -75,10 +75,7 @@ internal sealed class Platform(Shop shop, RandomStream random, Release first)
     private Replica Start(Release release)
     {
         string name = $"r{_replicas.Count + 1}";
-        _replicas.Add(
-            release.IsOld ? new OldReplica(shop, release, name)
-            : shop.Scenario.IsSet ? new SetReplica(shop, release, name)
-            : new SingleReplica(shop, release, name));
+        _replicas.Add(shop.Scenario.IsSet ? new SetReplica(shop, release, name) : new SingleReplica(shop, release, name));
         return _replicas[^1];
     }
 

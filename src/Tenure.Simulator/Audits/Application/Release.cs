@@ -4,8 +4,7 @@ namespace Tenure.Simulator.Audits;
 
 /// <summary>One version of the application.</summary>
 /// <param name="Jobs">The declared jobs, by their first names.</param>
-/// <param name="IsOld">Whether it has the library of 8227fb2.</param>
-internal sealed record Release(ImmutableSortedDictionary<string, MinuteSchedule> Jobs, bool IsOld)
+internal sealed record Release(ImmutableSortedDictionary<string, MinuteSchedule> Jobs)
 {
     /// <summary>Whether each job and the source have their second name, and state the first as the former one.</summary>
     public bool IsRenamed { get; init; }
@@ -20,5 +19,5 @@ internal sealed record Release(ImmutableSortedDictionary<string, MinuteSchedule>
     public string? FormerNameOf(string first) => IsRenamed ? first : null;
 
     public override string ToString() => string.Join(", ", Jobs.Select(job => $"{NameOf(job.Key)} {job.Value}"))
-        + (IsOld ? " (8227fb2)" : "") + (FindsNoTenants ? " (finds no tenants)" : "");
+        + (FindsNoTenants ? " (finds no tenants)" : "");
 }

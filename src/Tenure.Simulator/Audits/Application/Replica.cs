@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Tenure.Simulator.Clocks;
 using Tenure.Simulator.Records;
 
@@ -5,15 +6,18 @@ namespace Tenure.Simulator.Audits;
 
 /// <summary>
 /// The application's part of a process: its source and its work. It notes what it gives the library, and what the library
-/// calls. A derived class supplies the library.
+/// calls. A derived class supplies the library. The work has no fence and no services.
 /// </summary>
-internal abstract class Replica : RecordProcess
+internal abstract class Replica : RecordProcess, IWorkSite
 {
     /// <summary>Notifications do the work, and each poll costs time.</summary>
     private const int PollMilliseconds = 60_000;
 
     /// <summary>A work that ends its process first runs for this long, so that others start beside it.</summary>
     private static readonly TimeSpan TimeToCrash = TimeSpan.FromSeconds(3);
+
+    /// <summary>The pause after a request that has failed.</summary>
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Dictionary<string, Holding> _holdings = [];
@@ -29,9 +33,6 @@ internal abstract class Replica : RecordProcess
         World.Narrate($"{name} starts with {release}");
         foreach ((string job, MinuteSchedule schedule) in release.Jobs) Hold(job, schedule);
     }
-
-    /// <summary>The pause after a request that has failed.</summary>
-    public static TimeSpan RetryDelay { get; } = TimeSpan.FromSeconds(5);
 
     public Shop Shop { get; }
 
@@ -49,8 +50,18 @@ internal abstract class Replica : RecordProcess
 
     public IEnumerable<JobFacts> Jobs => _holdings.Keys.Select(job => Shop.Jobs[job]);
 
-    /// <summary>The problems that its health check reports; null if the auditor does not judge them.</summary>
-    public virtual IReadOnlyList<string>? CheckHealth() => null;
+    public IReadOnlyList<IFence> Fences => [];
+
+    public IWorkScopeFactory? Scopes => null;
+
+    public ILogger Logger => Election.Logger;
+
+    /// <summary>Returns the problems that its health check reports.</summary>
+    public IReadOnlyList<string> CheckHealth()
+    {
+        Election.Monitor.StartPolling();
+        return [.. Election.Health.GetStatus().Problems.Select(problem => $"{problem.Kind}: {problem.Message}")];
+    }
 
     public override void OnRequest(SimulatedObject record, ReadOnlyMemory<byte> content, bool isFaulty)
     {
@@ -118,7 +129,6 @@ internal abstract class Replica : RecordProcess
     protected NamedSchedule[] ReadTenants()
     {
         bool isEmpty = Release.FindsNoTenants || Shop.Now < Shop.EmptyUntil;
-        RemovalCause cause = isEmpty ? RemovalCause.EmptyListOnOldReplica : RemovalCause.TenantLeft;
         EmptySince = isEmpty ? EmptySince ?? Shop.Now : null;
         foreach (string tenant in AuditScenario.TenantNames)
         {
@@ -131,7 +141,7 @@ internal abstract class Replica : RecordProcess
             }
 
             if (schedule is not null) _tenants.Add(tenant);
-            else if ((!isEmpty || Release.IsOld) && _tenants.Remove(tenant)) Shop.Jobs[job].Removals.Add(new(Shop.Now, cause));
+            else if (!isEmpty && _tenants.Remove(tenant)) Shop.Jobs[job].Removals.Add(new(Shop.Now, RemovalCause.TenantLeft));
         }
 
         return isEmpty ? [] : [.. Shop.Tenants.Select(tenant => new NamedSchedule(tenant.Key, tenant.Value.Expression))];

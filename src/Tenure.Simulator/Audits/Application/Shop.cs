@@ -33,10 +33,7 @@ internal sealed class Shop
     /// <summary>When the store could not be reached.</summary>
     public List<Interval> Outages { get; } = [];
 
-    /// <summary>The contents that replicas of 8227fb2 have sent.</summary>
-    public HashSet<ReadOnlyMemory<byte>> OldWrites { get; } = [];
-
-    /// <summary>The warnings and errors of all replicas with the present library.</summary>
+    /// <summary>The warnings and errors of all replicas.</summary>
     public List<LogLine> Log { get; } = [];
 
     /// <summary>Is called when the work of a tick begins, with its duration.</summary>

@@ -22,7 +22,7 @@ internal sealed class ShopEvents
         foreach (string tenant in AuditScenario.TenantNames.Take(Scenario.Tenants)) shop.Tenants[tenant] = common ?? DrawSchedule();
         var jobs = AuditScenario.JobNames.Take(Scenario.Jobs)
             .ToImmutableSortedDictionary(job => job, _ => DrawSchedule(), StringComparer.Ordinal);
-        Platform = new(shop, random, new Release(jobs, IsOld: Scenario.HasOldReleases));
+        Platform = new(shop, random, new Release(jobs));
         Action<JobFacts>[] kinds = Kinds();
         _kinds = [.. Enumerable.Range(0, 2 + random.Below(4)).Select(_ => random.Pick(kinds))];
     }
@@ -38,7 +38,6 @@ internal sealed class ShopEvents
         Scheduler.At(AuditScenario.Start + Draw(maxSeconds: 30), Platform.Fill);
         int storm = RandomStream.Of(_shop.World.Seed, "storm").Chance(100) ? 12 : 0;
         for (int left = storm + 1 + _random.Below(6); left > 0; left--) Scheduler.At(DrawInstant(), () => Happen(DrawJob()));
-        if (Scenario.HasOldReleases) Scheduler.At(DrawInstant(), Upgrade);
         Scheduler.At(AuditScenario.Calm, ResumeAll);
         _shop.Crashed = replica => Platform.End(replica, isGraceful: false);
 
@@ -122,11 +121,8 @@ internal sealed class ShopEvents
         if (job.IsTenant && !_shop.HasPoisonedJob) job.PoisonedFrom = _shop.Now;
     }
 
-    private void Upgrade() => Ship("upgrade", Platform.Release with { IsOld = false });
-
     private void Ship(string change, Release release)
     {
-        if (Scenario.HasOldReleases && _random.Chance(300)) release = release with { IsOld = false };
         bool isCanary = _random.Chance(300);
         _shop.World.CountFault(change, release.ToString());
         _shop.World.Reach(isCanary ? "canary" : "rolling deployment");

@@ -52,10 +52,7 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
                 .Select(run => JobAccount.TimeOf(run.Started)).LastOrDefault(started => started < call.From);
             bool isRequested = index > 0 && job.Requests.Exists(request => request > tick && request < call.From);
             if (call.From - due.AtLeast(stored + Heartbeat) <= JobPolicy.Grace + Margin || isRequested) continue;
-            if (index > 0 && call.Replica.Release.IsOld) shop.World.Reach("excused: 8227fb2 starts a retry however late it is");
-            else if ((index > 0 || stored != default) && account.HasOldWrite(tick, call.From))
-                shop.World.Reach("excused: 8227fb2 stores no heartbeat");
-            else Report("late-start", tick, $"starts at {call.From} with Missed = None, but was due at {due}");
+            Report("late-start", tick, $"starts at {call.From} with Missed = None, but was due at {due}");
         }
     }
 
@@ -76,7 +73,6 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
     /// <summary>The earliest instant at which a run without a stored end may seem to have ended.</summary>
     private TimeSpan LastSignOfLife(WorkCall call)
     {
-        if (call.Replica.Release.IsOld || account.HasOldWrite(call.From, shop.Now)) return call.From;
         Interval? outage = shop.Outages.Find(each => each.Overlaps(call.To - Heartbeat - Heartbeat, call.To));
         return call.To.AtMost(outage?.From ?? call.To);
     }
@@ -86,9 +82,7 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
         bool isVictim = Policy.Attempts > 1 && calls.Length >= Policy.Attempts
             && calls.All(call => call.CrashedBy is { } other && other.Name != job.Name);
         if (!isVictim) return;
-        if (account.HasOldWrite(calls[0].From - Margin, calls[^1].To) || calls.Any(call => call.Replica.Release.IsOld))
-            shop.World.Reach("excused: 8227fb2 repeats crashed runs side by side");
-        else if (Policy.Missed == MissedTicks.None && calls[^1].To - calls[^2].To > LongestHold)
+        if (Policy.Missed == MissedTicks.None && calls[^1].To - calls[^2].To > LongestHold)
             shop.World.Reach("excused: a retry that would be missed waits no longer");
         else Report("crash-victim", tick, $"has used up its attempts, because {calls[0].CrashedBy!.Name} ends the process");
     }

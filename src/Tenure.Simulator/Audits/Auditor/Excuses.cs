@@ -16,12 +16,8 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
     public string? ForUnstored(TimeSpan tick)
     {
         if (account.At(tick)?.Schedule.Has(tick) == true) return null;
-        Holding[] able = [.. OwedTicks.Deciders(job, tick).Where(holding => HadBefore(holding) && CouldStore(holding, tick))];
-        if (able.Length == 0) return "its replicas lost the schedule before they could store it";
-
-        Reading? stored = account.Readings.Find(reading => reading.At > tick && reading.Schedule.Has(tick));
-        bool isLeftToOld = stored?.IsByOldReplica == true || able.All(holding => holding.Replica.Release.IsOld);
-        return isLeftToOld ? "8227fb2 counts a schedule from when it stores it" : null;
+        bool couldStore = OwedTicks.Deciders(job, tick).Any(holding => HadBefore(holding) && CouldStore(holding, tick));
+        return couldStore ? null : "its replicas lost the schedule before they could store it";
 
         bool HadBefore(Holding holding) => holding.From <= tick - OwedTicks.Margin;
     }
@@ -43,25 +39,13 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
     {
         if (job.IsHeld || account.Latest is not { } latest) return null;
         if (job.Pauses.Exists(pause => pause.Overlaps(tick, tick))) return "nobody declares the job, and the tick is in a pause";
-        if (job.Pauses.Exists(pause => pause.From > tick && account.HasOldWrite(pause.From, shop.Now)))
-            return "nobody declares the job, and 8227fb2 has dropped the start of its pause";
         if (latest.IsListed) return IsShownAsOpen(latest.Status, tick) ? "nobody declares the job, and its status shows the tick" : null;
         if (job.Removals.Exists(removal => removal.Cause == RemovalCause.Operator && removal.At >= tick))
             return "the operator removed the job";
         if (job.Removals.Exists(left => left.Cause == RemovalCause.TenantLeft && job.Holdings[^1].From < left.At && left.At < tick))
             return "the tenant had left for good, and only an old list still had it";
-        return WasRemovedByOld(tick) ? "8227fb2 removed the tenant, and its log is not simulated" : ForLateReturn(tick);
+        return null;
     }
-
-    /// <summary>For a tick that came while the job was still marked as removed, although replicas of 8227fb2 had it again.</summary>
-    public string? ForLateReturn(TimeSpan tick) =>
-        account.At(tick) is { IsListed: false } && OwedTicks.Deciders(job, tick).All(holding => holding.Replica.Release.IsOld)
-            ? "8227fb2 adds a job again only when it has a slot"
-            : null;
-
-    /// <summary>Whether a replica of 8227fb2 has marked the job as removed, or ended a run of it, after this tick.</summary>
-    public bool WasRemovedByOld(TimeSpan tick) =>
-        account.Readings.Exists(reading => reading is { IsByOldReplica: true, IsListed: false } && reading.At >= tick);
 
     private static bool IsShownAsOpen(JobStatus status, TimeSpan tick)
     {

@@ -22,7 +22,8 @@ internal sealed class HealthAudit(Shop shop, IReadOnlyDictionary<string, JobAcco
     /// <summary>Calls the health check in the replica's process, as a probe does.</summary>
     public void Probe(Replica replica) => replica.Tasks.Start(() =>
     {
-        if (!replica.IsServing || replica.CheckHealth() is not { } problems) return;
+        if (!replica.IsServing) return;
+        IReadOnlyList<string> problems = replica.CheckHealth();
         if (problems.Count == 0) _unhealthy.Remove(replica);
         else if (_unhealthy.Add(replica)) shop.World.Narrate($"{replica.Name} reports {string.Join("; ", problems)}");
         string? stall = shop.Now - replica.Started > NoticeTime ? FindStalledJob(replica) ?? FindLostTenant(replica) : null;

@@ -35,9 +35,6 @@ internal sealed class JobAccount
 
     public Reading? At(TimeSpan instant) => Readings.FindLast(reading => reading.At <= instant);
 
-    public bool HasOldWrite(TimeSpan from, TimeSpan to) =>
-        Readings.Exists(reading => reading.IsByOldReplica && from <= reading.At && reading.At <= to);
-
     private static string Describe(JobStatus status)
     {
         string run = status.Runs is [var last, ..] ? $", {TimeOf(last.Tick.Time)} #{last.Tick.Attempt} {last.Result}" : "";
@@ -49,9 +46,8 @@ internal sealed class JobAccount
     private void Read(ReadOnlyMemory<byte> content)
     {
         (JobStatus status, bool isListed) = Internals.StatusOf(_job, content);
-        Reading reading = new(_shop.Now, status, MinuteSchedule.Parse(status.Expression), isListed, _shop.OldWrites.Contains(content));
-        string notes = (isListed ? "" : ", removed") + (reading.IsByOldReplica ? ", by 8227fb2" : "");
-        _shop.World.Narrate($"status of {_job}: {Describe(status)}{notes}");
+        Reading reading = new(_shop.Now, status, MinuteSchedule.Parse(status.Expression), isListed);
+        _shop.World.Narrate($"status of {_job}: {Describe(status)}{(isListed ? "" : ", removed")}");
         foreach (JobRun run in status.Runs.Reverse()) Runs[TimeOf(run.Tick.Time)] = run;
         foreach (DateTimeOffset tick in isListed ? status.FailedTicks : []) Failures.TryAdd(TimeOf(tick), _shop.Now);
         foreach (JobSkip skip in status.Skips.Where(skip => _ranges.Add((skip.Reason, skip.First, skip.Last))))
@@ -67,7 +63,7 @@ internal sealed class JobAccount
 
 /// <summary>The status after one write.</summary>
 /// <param name="IsListed">False while the job is removed, and lists do not show it.</param>
-internal sealed record Reading(TimeSpan At, JobStatus Status, MinuteSchedule Schedule, bool IsListed, bool IsByOldReplica);
+internal sealed record Reading(TimeSpan At, JobStatus Status, MinuteSchedule Schedule, bool IsListed);
 
 /// <summary>A range of skipped ticks, with the statuses before and after the write that listed it.</summary>
 internal sealed record ListedSkip(TickSkipReason Reason, TimeSpan First, TimeSpan Last, Reading Before, Reading After)

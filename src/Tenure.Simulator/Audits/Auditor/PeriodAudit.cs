@@ -8,9 +8,9 @@ internal sealed class PeriodAudit(Shop shop, JobFacts job, JobAccount account)
         MinuteSchedule[] given = [.. job.Holdings.Select(holding => holding.Schedule).Distinct()];
         if (given is not [{ IsHourly: true } before, { IsHourly: true } after] || job.Removals.Count > 0) return;
 
-        // Only a change that was stored once, by the present library, and that has lasted.
+        // Only a change that was stored once, and that has lasted.
         Reading[] changes = [.. account.Readings.Skip(1).Where((reading, index) => reading.Schedule != account.Readings[index].Schedule)];
-        if (changes is not [{ IsByOldReplica: false } change] || change.Schedule != after) return;
+        if (changes is not [var change] || change.Schedule != after) return;
 
         TimeSpan began = job.Holdings.Find(holding => holding.Schedule == after)!.From;
         TimeSpan oldTick = TimeSpan.FromMinutes(before.Offset);

@@ -64,22 +64,11 @@ internal sealed class TickAudit(Shop shop, JobFacts job, JobAccount account)
     /// <summary>A tick that waited at the removal counts too, if the operator chose that or the log names it.</summary>
     private bool IsRemovedBy(Removal removal, TimeSpan tick)
     {
-        if (removal.Cause == RemovalCause.EmptyListOnOldReplica) return false;
         if (tick < removal.At - Margin) return removal.Cause == RemovalCause.Operator || IsLoggedAsAbandoned(tick);
         return !job.Holdings.Exists(holding => holding.From > removal.At && holding.From < tick - Margin
             && holding.To > tick && shop.ReachableTime(holding.From, tick) > Margin);
     }
 
-    private string? ExcuseFor(ListedSkip skip, TimeSpan tick) => skip.Reason switch
-    {
-        TickSkipReason.ScheduleChanged => _excuses.ForUnstored(tick) ?? _excuses.ForLateWriter(tick),
-        TickSkipReason.Paused when job.Pauses.Exists(pause => pause.From > tick && account.HasOldWrite(pause.From, skip.After.At)) =>
-            "8227fb2 does not keep the start of a pause",
-        TickSkipReason.Removed when job.Removals.Count > 0 && (skip.After.IsByOldReplica || _excuses.WasRemovedByOld(tick)) =>
-            "8227fb2 skips all ticks around a removal",
-        TickSkipReason.Removed when job.Removals.Exists(each => each.Cause == RemovalCause.EmptyListOnOldReplica && each.At <= tick) =>
-            "8227fb2 removes the tenants of an empty list",
-        TickSkipReason.Removed => _excuses.ForLateReturn(tick),
-        _ => null,
-    };
+    private string? ExcuseFor(ListedSkip skip, TimeSpan tick) =>
+        skip.Reason == TickSkipReason.ScheduleChanged ? _excuses.ForUnstored(tick) ?? _excuses.ForLateWriter(tick) : null;
 }

@@ -1,10 +1,11 @@
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 using Tenure.Records;
+using Tenure.Simulator.Clocks;
 
 namespace Tenure.Simulator.Audits;
 
-/// <summary>What the auditor and the stand-in for 8227fb2 need from the inside of the library. It has no rule about ticks.</summary>
+/// <summary>What the audit needs from the inside of the library. It has no rule about ticks.</summary>
 internal static class Internals
 {
     public static string RecordOf(string job) => StoreRecord.NameOf(job, ScheduleFormat.Key);
@@ -17,18 +18,12 @@ internal static class Internals
         return (new JobStatus(job, state), !state.IsRemoved);
     }
 
-    /// <summary>Returns a candidate in the election of a job, which may have been renamed.</summary>
-    public static async Task<LeaderElection> OpenJobAsync(
-        LeaderElection set, string name, string? formerName, CancellationToken cancellationToken) =>
-        set.OpenJob(await JobAlias.ResolveAsync(set, name, formerName, cancellationToken));
-
-    public static Task AnnounceAsync(LeaderElection set, string job, CancellationToken cancellationToken) =>
-        new JobCatalog(set).AnnounceAsync([job], cancellationToken);
-
-    public static Task SetListedAsync(LeaderElection set, string job, bool isListed, CancellationToken cancellationToken) =>
-        isListed ? new JobCatalog(set).AddAsync([job], cancellationToken) : new JobCatalog(set).RemoveAsync([job], cancellationToken);
-
-    /// <summary>Waits for an announcement after this version of the catalog, and returns the next version.</summary>
-    public static async Task<string?> WaitForAnnouncementAsync(LeaderElection set, string? version, CancellationToken cancellationToken) =>
-        (await new JobCatalog(set).ReadNextAsync(version, () => { }, cancellationToken)).Version;
+    /// <summary>Returns a record that names no set, and whose cursor is at the start of the audit.</summary>
+    public static byte[] OldRecordOf(MinuteSchedule schedule)
+    {
+        long cursor = (SimulatedTime.Origin + AuditScenario.Start).ToUnixTimeMilliseconds();
+        long next = (SimulatedTime.Origin + schedule.After(AuditScenario.Start)).ToUnixTimeMilliseconds();
+        ScheduleState state = new(schedule.Expression, "UTC", Token: 1, cursor, next, Skipped: 0, null, false, null, false, Runs: []);
+        return RecordEnvelope.Wrap(ScheduleFormat.Write(state), Guid.Empty);
+    }
 }

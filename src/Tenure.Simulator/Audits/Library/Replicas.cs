@@ -1,27 +1,9 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Jobs;
 
 namespace Tenure.Simulator.Audits;
 
-/// <summary>A replica with the present library. Its work has no fence and no services.</summary>
-internal abstract class LibraryReplica(Shop shop, Release release, string name, string election)
-    : Replica(shop, release, name, election), IWorkSite
-{
-    public IReadOnlyList<IFence> Fences => [];
-
-    public IWorkScopeFactory? Scopes => null;
-
-    public ILogger Logger => Election.Logger;
-
-    public override IReadOnlyList<string> CheckHealth()
-    {
-        Election.Monitor.StartPolling();
-        return [.. Election.Health.GetStatus().Problems.Select(problem => $"{problem.Kind}: {problem.Message}")];
-    }
-}
-
 /// <summary>A replica with <c>AddJobs</c>: the library's dispatcher, source and health check.</summary>
-internal sealed class SetReplica(Shop shop, Release release, string name) : LibraryReplica(shop, release, name, AuditScenario.Set)
+internal sealed class SetReplica(Shop shop, Release release, string name) : Replica(shop, release, name, AuditScenario.Set)
 {
     protected override Task ServeAsync(CancellationToken stopping)
     {
@@ -48,7 +30,7 @@ internal sealed class SetReplica(Shop shop, Release release, string name) : Libr
 
 /// <summary>A replica with <c>RunOnSchedule</c>, which campaigns all the time.</summary>
 internal sealed class SingleReplica(Shop shop, Release release, string name)
-    : LibraryReplica(shop, release, name, release.Jobs.Keys.Single())
+    : Replica(shop, release, name, release.Jobs.Keys.Single())
 {
     protected override async Task ServeAsync(CancellationToken stopping)
     {
