@@ -49,7 +49,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         (_options, _loop, _network, _disk, _time, _lastNumber) = (options, loop, network, disk, time, firstNumber);
         _reads = new SharedReads(RequestRootAsync);
         Watchers = new OpenWatchers(loop);
-        Integrity = new IntegrityMonitor(this, loop, (peer, version) => network?.Knows(peer, version) ?? false, time, logger);
+        Integrity = new IntegrityMonitor(this, loop, time, logger);
         loop.IntegrityEffect += Integrity.CarryOut;
         Operations.Compacted = Observer.Compacted;
         loop.OuterCondition = leader => (Integrity.IsDifferent ? MemberCondition.DataDiffers : 0)
@@ -189,13 +189,6 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     {
         if (Root.Alarms.AwaitsRise) await RiseAsync(cancellationToken);
         command = Root.Access.Address(command);
-        // A member that cannot read an entry of its log has to stop. All members have read the alarms and users that exist.
-        bool isNew = (command is AlarmCommand && Root.Alarms.IsEmpty) || (command is AccessCommand && Root.Access.IsEmpty);
-        // CORRUPT cannot wait until a member that is down has reported its version.
-        bool isUrgent = command is AlarmCommand { Alarm.Kind: AlarmKind.Corrupt }
-            && _network?.AnyIsOlderThan(PeerVersions.WithAlarms) == false;
-        if (isNew && !isUrgent && _network?.FindPeerWithout(PeerVersions.WithAlarms) is not null)
-            throw new NodeException(NodeFailure.MembersTooOld);
         return (await ProposeAsync(
             EnvelopeKind.StoreCommand, into => CommandCodec.Write(into, command), cancellationToken, command.IsPlainPut()))!;
     }

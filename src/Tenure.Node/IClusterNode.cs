@@ -47,7 +47,7 @@ internal interface IClusterNode
 
     /// <summary>
     /// Renews a lease, or returns its time. It fails with <see cref="NodeFailure.PermissionDenied"/> if the leader refuses the
-    /// query's caller, and with <see cref="NodeFailure.MembersTooOld"/> if the leader cannot check a caller or a key.
+    /// query's caller.
     /// </summary>
     ValueTask<LeaseQueryResult> QueryLeaseAsync(LeaseQuery query, CancellationToken cancellationToken);
 

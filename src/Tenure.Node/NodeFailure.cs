@@ -44,11 +44,6 @@ internal enum NodeFailure : byte
 
     TooManyMembers = 14,
 
-    /// <summary>
-    /// A member of the cluster has an older version that could not read the command in its log, or was never seen.
-    /// </summary>
-    MembersTooOld = 15,
-
     /// <summary>There is no leader, and this member has reason to doubt that it knows the current users and permissions.</summary>
     RulesUnknown = 16,
 

@@ -12,7 +12,6 @@ internal sealed class IntegrityChecks
     private readonly Outbox _outbox;
     private readonly HashReporter _reporter;
     private readonly HashCoordinator _coordinator;
-    private readonly StallDetector _stalls;
 
     /// <summary>Frames from this member to itself. There are at most a few for each comparison.</summary>
     private readonly Queue<IntegrityFrame> _own = [];
@@ -22,29 +21,20 @@ internal sealed class IntegrityChecks
         RaftOptions timing,
         RaftNode raft,
         AppliedState applied,
-        ReadHandler reads,
         Outbox outbox,
         MonotonicTime now)
     {
         (_raft, _outbox) = (raft, outbox);
         _reporter = new HashReporter(options, raft, applied, outbox.Integrity, Send, timing.ElectionTimeoutMax);
         _coordinator = new HashCoordinator(options, timing, raft, applied, outbox.Integrity, Send, now);
-        _stalls = new StallDetector(reads, outbox.Integrity, timing.ElectionTimeoutMax);
     }
 
-    /// <summary>Sees every frame from another member. Returns true if the frame is only for these checks.</summary>
+    /// <summary>Returns true if the frame is only for these checks.</summary>
     public bool TryReceive(NodeId from, PeerFrame frame, MonotonicTime now)
     {
-        _stalls.Received(frame, now);
         if (frame is not IntegrityFrame own) return false;
         Receive(from, own, now);
         return true;
-    }
-
-    /// <summary>Sees every message of the protocol that this member sends.</summary>
-    public void Sent(Message message, MonotonicTime now)
-    {
-        if (message is AppendRejected rejection) _stalls.Sent(rejection, now);
     }
 
     /// <summary>This member leads, and has noticed that a follower's log went back.</summary>

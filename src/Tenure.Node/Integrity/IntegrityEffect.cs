@@ -15,12 +15,6 @@ internal sealed record HashComputed(ulong Hash) : NodeEvent;
 /// <summary>A member, which may be this one, has lost entries up to the one that it had acknowledged.</summary>
 internal sealed record LogWentBack(NodeId Member, LogIndex Acknowledged) : IntegrityEffect;
 
-/// <summary>
-/// The leader receives this member's rejections, and does not go back to the entries that the member lacks.
-/// </summary>
-/// <param name="Expected">The entry that the leader expects this member to have.</param>
-internal sealed record ReplicationStalled(NodeId Leader, LogIndex Expected) : IntegrityEffect;
-
 /// <summary>This member leads, and has found different data.</summary>
 /// <param name="Member">The member that differs from the majority; none if there is no majority.</param>
 /// <param name="Hashes">What each member has responded, for the log.</param>

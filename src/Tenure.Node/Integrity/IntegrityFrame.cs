@@ -4,10 +4,7 @@ using Tenure.Raft;
 namespace Tenure.Node.Integrity;
 
 /// <summary>The frames with which members find lost log entries and different data (ADR 28).</summary>
-internal abstract record IntegrityFrame : PeerFrame
-{
-    public override ushort MinVersion => PeerVersions.WithIntegrityChecks;
-}
+internal abstract record IntegrityFrame : PeerFrame;
 
 /// <summary>The leader notifies a follower that its log has lost entries.</summary>
 /// <param name="Acknowledged">The last entry that the follower had acknowledged.</param>

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Tenure.Node.Loop;
 using Tenure.Node.Observation;
-using Tenure.Node.Peers;
 using Tenure.Raft;
 using Tenure.Store;
 
@@ -11,9 +10,7 @@ namespace Tenure.Node.Integrity;
 /// Carries out each <see cref="IntegrityEffect"/> in production: it hashes on a thread of its own, logs, raises the
 /// alarm, and stops a member that cannot continue. All properties may be read from any thread.
 /// </summary>
-/// <param name="knows">Whether a peer speaks this version or a newer one.</param>
-internal sealed class IntegrityMonitor(
-    IClusterNode node, NodeLoop loop, Func<NodeId, ushort, bool> knows, TimeProvider time, ILogger logger)
+internal sealed class IntegrityMonitor(IClusterNode node, NodeLoop loop, TimeProvider time, ILogger logger)
 {
     private readonly TaskCompletionSource _firstResult = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly long[] _results = new long[Enum.GetValues<HashResult>().Length];
@@ -58,13 +55,6 @@ internal sealed class IntegrityMonitor(
                 Interlocked.Increment(ref _logsWentBack);
                 if (lost.Member == node.Status.Member) IntegrityLog.OwnLogWentBack(logger, lost.Acknowledged);
                 else IntegrityLog.FollowerLogWentBack(logger, lost.Member, lost.Acknowledged);
-                break;
-            // A newer leader goes back by itself, so it is only slow with its snapshot.
-            case ReplicationStalled stalled when !knows(stalled.Leader, PeerVersions.WithIntegrityChecks):
-                loop.Fail(new InvalidDataException(
-                    $"its log has lost entries up to {stalled.Expected}, and the leader {stalled.Leader} has an older "
-                    + "version that does not send "
-                    + "them again; restart or upgrade that leader, and then start this member"));
                 break;
         }
     }

@@ -1,4 +1,3 @@
-using Tenure.Node.Observation;
 using Tenure.Protocols;
 using Tenure.Store;
 
@@ -17,9 +16,8 @@ internal sealed class Checkpointer
     /// <summary>The most renewals that wait. A further one gets no response, so it is sent again or times out.</summary>
     private const int MaxHeld = 65_536;
 
-    private readonly CheckpointPolicy? _policy;
+    private readonly TimeSpan? _interval;
     private readonly Grantor _grantor;
-    private readonly Action<CoreIncident> _report;
 
     /// <summary>The leases whose checkpoints must be cleared, with the renewals that wait for it.</summary>
     private readonly Dictionary<LeaseId, List<Action<MonotonicTime>>> _clearing = [];
@@ -37,20 +35,22 @@ internal sealed class Checkpointer
     private MonotonicTime _intervalBegan;
     private int _held;
 
-    /// <param name="policy">Without one, all checkpoints are cleared, so that an earlier release can read the store again.</param>
-    public Checkpointer(CheckpointPolicy? policy, Grantor grantor, Action<CoreIncident> report, MonotonicTime now) =>
-        (_policy, _grantor, _report, _intervalBegan) = (policy, grantor, report, now);
+    /// <param name="interval">
+    /// After each one, the leases that were not granted or renewed during it get a checkpoint. Without one, all are cleared.
+    /// </param>
+    public Checkpointer(TimeSpan? interval, Grantor grantor, MonotonicTime now) =>
+        (_interval, _grantor, _intervalBegan) = (interval, grantor, now);
 
     /// <summary>The lease is from an earlier term.</summary>
     public void Inherited(Lease lease)
     {
-        if (_policy is null && lease.HasCheckpoint) _clearing.Add(lease.Id, []);
+        if (_interval is null && lease.HasCheckpoint) _clearing.Add(lease.Id, []);
     }
 
     /// <summary>The lease was granted or renewed.</summary>
     public void Restarted(LeaseId lease)
     {
-        if (_policy is not null) _active.Add(lease);
+        if (_interval is not null) _active.Add(lease);
     }
 
     public void Remove(LeaseId lease) => _active.Remove(lease);
@@ -68,15 +68,8 @@ internal sealed class Checkpointer
     public LeaseCheckpointCommand? Next(StoreRoot root, MonotonicTime now)
     {
         if (_isInFlight) return null;
-        if (_due.Count == 0 && _unexamined is null && now - _intervalBegan >= _policy?.Interval) EndInterval(root, now);
+        if (_due.Count == 0 && _unexamined is null && now - _intervalBegan >= _interval) EndInterval(root, now);
         if (_due.Count == 0) ExamineSome();
-        if (_due.Count > 0 && _policy!.FindOlderMember() is { } older)
-        {
-            _due.Clear();
-            _unexamined = null;
-            _report(new CoreIncident(IncidentKind.CheckpointsSkipped, older));
-        }
-
         if (_due.Count == 0 && _clearing.Count == 0) return null;
 
         List<LeaseCheckpoint> checkpoints = [];

@@ -12,7 +12,7 @@ namespace Tenure.Node.Loop;
 /// </summary>
 internal sealed class LeaseHandler(
     RaftOptions options,
-    CheckpointPolicy? checkpoints,
+    TimeSpan? checkpointInterval,
     RaftNode raft,
     Effects effects,
     AppliedState applied,
@@ -52,9 +52,6 @@ internal sealed class LeaseHandler(
 
     public Grantor Grantor { get; } = new(options.ElectionTimeoutMax);
 
-    /// <inheritdoc cref="NodeCore.PeerKnows"/>
-    public Func<NodeId, ushort, bool> PeerKnows { private get; set; } = (_, _) => true;
-
     public MonotonicTime NextDeadline => _inheritance is null ? Grantor.NextDeadline : _inheritedAt;
 
     private bool IsLeader => raft.Role == Role.Leader;
@@ -69,7 +66,6 @@ internal sealed class LeaseHandler(
             return;
         }
 
-        question.BegunAt = applied.PublishedRoot.Revision;
         NoteArrival(question.Query);
         _open.Add(question.Number, question);
         _unrouted.Enqueue(question);
@@ -115,7 +111,7 @@ internal sealed class LeaseHandler(
     {
         if (entry.Kind != EntryKind.NoOp || !IsLeader || entry.Term != raft.Term) return;
         Grantor.Promote([], now);
-        _checkpointer = new Checkpointer(checkpoints, Grantor, outbox.Incidents.Add, now);
+        _checkpointer = new Checkpointer(checkpointInterval, Grantor, now);
         _inheritance = applied.Root.ScanLeases().GetEnumerator();
         InheritSome(now);
     }
@@ -151,7 +147,7 @@ internal sealed class LeaseHandler(
         if (Close(frame.Question) is not { } question) return;
         LeaseResponse? found = frame.Remaining < 0 ? null : new LeaseResponse(frame.Granted, frame.Remaining);
         if (frame.IsRefused) question.Fail(NodeFailure.PermissionDenied);
-        else question.Succeed(new LeaseQueryResult(found, frame.Revision ?? question.BegunAt));
+        else question.Succeed(new LeaseQueryResult(found, frame.Revision));
     }
 
     /// <summary>Fails the questions whose time is over, and forwards those again whose response is late.</summary>
@@ -208,12 +204,6 @@ internal sealed class LeaseHandler(
         if (IsLeader)
         {
             reads.Add(new PendingResponse(this, raft.Id, frame));
-            return;
-        }
-
-        if (!frame.IsPlain && !PeerKnows(raft.Leader, frame.MinVersion))
-        {
-            Close(question.Number)?.Fail(NodeFailure.MembersTooOld);
             return;
         }
 
@@ -305,11 +295,11 @@ internal sealed class LeaseHandler(
 
     private void Send(PendingResponse pending, LeaseResponse? found, bool isRefused = false)
     {
-        LeaseResponseFrame response = new(pending.Frame.Question, found?.GrantedSeconds ?? 0, found?.RemainingSeconds ?? -1)
-        {
-            Revision = applied.Root.Revision,
-            IsRefused = isRefused,
-        };
+        LeaseResponseFrame response =
+            new(pending.Frame.Question, found?.GrantedSeconds ?? 0, found?.RemainingSeconds ?? -1, applied.Root.Revision)
+            {
+                IsRefused = isRefused,
+            };
         if (pending.Member == raft.Id) HandleResponse(response);
         else outbox.Send(pending.Member, response);
     }

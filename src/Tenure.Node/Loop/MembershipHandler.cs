@@ -128,7 +128,7 @@ internal sealed class MembershipHandler(
     private Verdict? Judge(NodeId requester, MembershipFrame question, MonotonicTime now)
     {
         MemberTable members = applied.Members;
-        (ulong number, ConfigurationChange change, _, Caller? caller) = question;
+        (ulong number, ConfigurationChange change, _, Caller caller) = question;
         if (_decided.TryGetValue((requester, number), out Verdict decided)) return decided;
         if (!grantor.IsActive || raft.Role != Role.Leader || unapplied.ChangesRules()) return null;
         if (IsOwnWork(question, raft.Configuration, members)) return new Verdict(null, raft.LastPosition.Index);
@@ -184,15 +184,10 @@ internal sealed class MembershipHandler(
 
     /// <summary>
     /// Checks the caller. These rules are current: this leader has applied an entry of its own term, and a change that it
-    /// begins after it was deposed is never committed. An older member names no caller, and may have checked it by rules
-    /// from before users were enabled.
+    /// begins after it was deposed is never committed.
     /// </summary>
-    private NodeFailure? Refusal(Caller? caller)
-    {
-        AccessRules rules = applied.Root.Access;
-        if (caller is null) return rules.IsEnabled ? NodeFailure.MembersTooOld : null;
-        return AccessRights.Of(caller, rules).RefuseAdministration() is null ? null : NodeFailure.PermissionDenied;
-    }
+    private NodeFailure? Refusal(Caller caller) =>
+        AccessRights.Of(caller, applied.Root.Access).RefuseAdministration() is null ? null : NodeFailure.PermissionDenied;
 
     /// <summary>Returns the reason if etcd would refuse the change, although the protocol allows it.</summary>
     private NodeFailure? Refusal(ConfigurationChange change, Configuration configuration, MemberTable members)

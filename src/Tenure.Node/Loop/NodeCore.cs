@@ -53,7 +53,7 @@ internal sealed class NodeCore
     /// <param name="now">When the node starts.</param>
     /// <param name="maxProposalBytes">The memory limit for pending proposals.</param>
     /// <param name="hashChecks">When members compare hashes; by default only when another leader requests it.</param>
-    /// <param name="checkpoints">When this member writes checkpoints of leases while it leads; by default never.</param>
+    /// <param name="checkpointInterval">How often this member writes checkpoints of leases while it leads; by default never.</param>
     public NodeCore(
         RaftOptions options,
         SnapshotPolicy policy,
@@ -62,7 +62,7 @@ internal sealed class NodeCore
         MonotonicTime now,
         long maxProposalBytes = long.MaxValue,
         HashCheckOptions? hashChecks = null,
-        CheckpointPolicy? checkpoints = null)
+        TimeSpan? checkpointInterval = null)
     {
         (NodeSnapshot snapshot, RecoveredLog recovered) = (storage.Snapshot, storage.Recovered);
         Invariant.Holds(recovered.Base == snapshot.Last);
@@ -73,7 +73,7 @@ internal sealed class NodeCore
         _raft = new RaftNode(options, recovered.State, start, recovered.Entries, seed, now);
         _reads = new ReadHandler(new SplitMix64(seed).Next());
         _fallback = new ReadFallback(_reads, _applied, options.ElectionTimeoutMax, now);
-        _leases = new LeaseHandler(options, checkpoints, _raft, _effects, _applied, _unapplied, _reads, Outbox);
+        _leases = new LeaseHandler(options, checkpointInterval, _raft, _effects, _applied, _unapplied, _reads, Outbox);
         _membership = new MembershipHandler(_raft, _effects, _leases.Grantor, _applied, _unapplied, Outbox);
         _transfers = new TransferHandler(_raft, _effects, new LiveVoterCheck(_raft, _effects, Outbox), Outbox, options.ElectionTimeoutMax);
         _disk = new DiskMonitor(_raft, options.ElectionTimeoutMax, now);
@@ -81,7 +81,7 @@ internal sealed class NodeCore
         _snapshots = new SnapshotHandler(policy, _raft, _applied, Outbox, timeout: options.ElectionTimeoutMax);
         _router = new ProposalRouter(_raft, _effects, _proposals, _snapshots, Outbox, maxProposalBytes);
         _defragments = new DefragmentHandler(_snapshots);
-        _integrity = new IntegrityChecks(hashChecks ?? HashCheckOptions.Off, options, _raft, _applied, _reads, Outbox, now);
+        _integrity = new IntegrityChecks(hashChecks ?? HashCheckOptions.Off, options, _raft, _applied, Outbox, now);
         _applier = new EntryApplier(
             _raft, _applied, _unapplied, _proposals, _leases, _snapshots, _integrity, Outbox, lastRecovered: recovered.Next.Previous);
         if (options.Tuning is { } tuning) _timeouts = new TimeoutHandler(_raft, options, tuning, Outbox, now);
@@ -94,9 +94,6 @@ internal sealed class NodeCore
 
     /// <inheritdoc cref="NodeOptions.ChecksReconfiguration"/>
     public bool ChecksReconfiguration { init => _membership.IsStrict = value; }
-
-    /// <summary>Returns whether a peer reads the frames of a version. By default, all do.</summary>
-    public Func<NodeId, ushort, bool> PeerKnows { init => _leases.PeerKnows = value; }
 
     /// <summary>
     /// Called after each applied entry. If it returns true, the rest waits for the next batch, so that heartbeats and renewals
@@ -436,7 +433,6 @@ internal sealed class NodeCore
     /// </summary>
     private void Send(in Send send, MonotonicTime now)
     {
-        _integrity.Sent(send.Message, now);
         _timeouts?.Sent(send.Message, now);
         if (send.Message is InstallSnapshot install) _snapshots.Send(install, now);
         else Outbox.Send(send);

@@ -124,11 +124,7 @@ internal sealed record ClientRead : ClientRequest<StoreRoot>
 /// </summary>
 internal sealed record ClientLeadership : ClientRequest<Term?>;
 
-internal sealed record ClientLeaseQuestion(ulong Number, LeaseQuery Query) : ClientRequest<LeaseQueryResult>
-{
-    /// <summary>This member's revision when the question began, for a leader that does not return its own.</summary>
-    public Revision BegunAt { get; set; }
-}
+internal sealed record ClientLeaseQuestion(ulong Number, LeaseQuery Query) : ClientRequest<LeaseQueryResult>;
 
 /// <summary>Asks to move the leadership to this member. With a term, it fails in any other term.</summary>
 /// <param name="Target">Null for the voter that is furthest along.</param>

@@ -88,12 +88,9 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
             Now(),
             options.Memory.ProposalBytes,
             options.HashChecks,
-            options.LeaseCheckpointInterval is { } interval
-                ? new CheckpointPolicy(interval, () => _network?.FindPeerWithout(PeerVersions.WithLeaseCheckpoints))
-                : null)
+            options.LeaseCheckpointInterval)
         {
             ChecksReconfiguration = options.ChecksReconfiguration,
-            PeerKnows = (peer, version) => _network?.Knows(peer, version) ?? false,
             IsBatchOver = () => Now() - _lastBatch >= BatchTime,
         };
         Observer = new NodeObserver(options, time, logger);

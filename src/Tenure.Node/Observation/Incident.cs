@@ -51,9 +51,6 @@ internal enum IncidentKind : byte
     /// <summary>Work in the background has failed, such as a compaction.</summary>
     TaskFailed,
 
-    /// <summary>The leader writes no checkpoints of leases, because a member may be unable to read them.</summary>
-    CheckpointsSkipped,
-
     /// <summary>Writes of this member's clients wait, because they arrive faster than the cluster completes them.</summary>
     WritesSlowed,
 

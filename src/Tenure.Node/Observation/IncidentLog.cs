@@ -44,11 +44,6 @@ internal static partial class IncidentLog
         "The disk of {Directory} is full. Nothing is lost: free space or inodes, and this member starts again by itself.")]
     public static partial void DiskFull(ILogger logger, string directory);
 
-    [LoggerMessage(1251, LogLevel.Warning,
-        "This leader writes no checkpoints of leases, because it has not seen member {Member} with a release that can read them. "
-        + "Upgrade, start or remove that member.")]
-    public static partial void CheckpointsSkipped(ILogger logger, NodeId member);
-
     [LoggerMessage(1252, LogLevel.Error,
         "No majority stores this leader's entries, so no write succeeds and no lease expires. Check the disks of the other members.")]
     public static partial void NoCommit(ILogger logger);

@@ -151,7 +151,6 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
         else if (kind == IncidentKind.SnapshotRejected) IncidentLog.SnapshotRejected(logger, peer, reason);
         else if (kind == IncidentKind.SnapshotDamaged) IncidentLog.SnapshotDamaged(logger, options.DataDirectory, reason);
         else if (kind == IncidentKind.ChangeRefused) IncidentLog.ChangeRefused(logger, peer);
-        else if (kind == IncidentKind.CheckpointsSkipped) IncidentLog.CheckpointsSkipped(logger, peer);
         else if (kind == IncidentKind.WritesSlowed) IncidentLog.WritesSlowed(logger);
         else if (kind == IncidentKind.WritesRefused) IncidentLog.WritesRefused(logger);
         else if (kind == IncidentKind.MemberLags) IncidentLog.MemberLags(logger);

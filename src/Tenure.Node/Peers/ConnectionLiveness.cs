@@ -30,9 +30,6 @@ internal sealed class ConnectionLiveness(TimeSpan electionTimeout)
     /// <summary>The silence after which a connection is replaced, unless its predecessors were replaced too.</summary>
     public TimeSpan Timeout => _timeoutTicks * Interval;
 
-    /// <summary>The silence after which a connection is closed without a replacement.</summary>
-    public TimeSpan CloseTimeout => TimeoutsUntilDead * Timeout;
-
     /// <summary>How long nothing has been received.</summary>
     public TimeSpan Silence => _silentTicks * Interval;
 

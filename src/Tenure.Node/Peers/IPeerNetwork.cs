@@ -17,12 +17,6 @@ internal interface IPeerNetwork
     /// <summary>Sends the accepted frames.</summary>
     void Flush();
 
-    /// <summary>Whether the peer was last seen with this version or a newer one.</summary>
-    bool Knows(NodeId peer, ushort version);
-
-    /// <summary>Returns a peer that has not been seen with this version or a newer one, or null if there is none.</summary>
-    NodeId? FindPeerWithout(ushort version);
-
     /// <summary>Keeps connections to these members from now on, and to no others.</summary>
     /// <param name="peers">A member with several URLs has an entry for each.</param>
     void ConnectTo(IReadOnlyList<PeerAddress> peers);

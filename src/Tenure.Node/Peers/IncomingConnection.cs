@@ -8,8 +8,8 @@ namespace Tenure.Node.Peers;
 /// A connection that a peer has opened. It brings frames. This end responds to them with one byte per tick, and closes the
 /// connection when it is dead. Replacing it is up to the peer.
 /// </summary>
-internal sealed class IncomingConnection(NodeId peer, EndPoint? remote, Socket socket, Stream stream, ushort version, PeerContext context)
-    : PeerLink(socket, stream, version)
+internal sealed class IncomingConnection(NodeId peer, EndPoint? remote, Socket socket, Stream stream, PeerContext context)
+    : PeerLink(socket, stream)
 {
     private static readonly byte[] Response = [0];
 
@@ -28,9 +28,7 @@ internal sealed class IncomingConnection(NodeId peer, EndPoint? remote, Socket s
     public async Task ReadAsync(
         Func<PeerFrame, CancellationToken, ValueTask> arrived, Action<long> allArrived, CancellationToken cancellationToken)
     {
-        var liveness = new ConnectionLiveness(context.ElectionTimeout);
-        if (HasKeepAlives) _ = context.Sockets.Start(() => MonitorAsync(liveness));
-        else UseTcpKeepAlive(liveness.CloseTimeout);
+        _ = context.Sockets.Start(MonitorAsync);
         try
         {
             await PeerConnection.ReadFramesAsync(
@@ -49,8 +47,9 @@ internal sealed class IncomingConnection(NodeId peer, EndPoint? remote, Socket s
         }
     }
 
-    private async Task MonitorAsync(ConnectionLiveness liveness)
+    private async Task MonitorAsync()
     {
+        var liveness = new ConnectionLiveness(context.ElectionTimeout);
         while (await Task.WhenAny(Ended, Task.Delay(ConnectionLiveness.Interval, context.Time)) != Ended)
         {
             ConnectionHealth health = liveness.Tick(HasReceived());

@@ -11,9 +11,8 @@ namespace Tenure.Node.Peers;
 /// direction carries only responses to keep-alives, and shows when the connection closes.
 /// </summary>
 /// <param name="remote">The address to which the peer's name was resolved.</param>
-internal sealed class OutgoingConnection(
-    PeerAddress peer, IPEndPoint remote, Socket socket, Stream stream, ushort version, PeerContext context)
-    : PeerLink(socket, stream, version)
+internal sealed class OutgoingConnection(PeerAddress peer, IPEndPoint remote, Socket socket, Stream stream, PeerContext context)
+    : PeerLink(socket, stream)
 {
     /// <summary>
     /// The most frames that wait for a slow peer. If the queue is full, new frames are dropped. Raft repeats what is
@@ -63,8 +62,6 @@ internal sealed class OutgoingConnection(
 
     public void Send(PeerFrame frame)
     {
-        if (frame.MinVersion > Version) return;
-
         // The next of these frames replaces a dropped one. If they displaced entries, all later entries would be sent again.
         bool isPeriodic = frame is KeepAliveFrame or TimingFrame or RaftFrame { Message: AppendRequest { Entries.Length: 0 } };
         if (isPeriodic ? _queue.Count < QueueLength / 2 : _queue.Count < QueueLength) _queue.Enqueue(frame);
@@ -133,7 +130,7 @@ internal sealed class OutgoingConnection(
         _isBusy = true;
         _buffer.ResetWrittenCount();
         while (_buffer.WrittenCount < BatchBytes && _queue.TryDequeue(out PeerFrame? frame))
-            PeerFrameCodec.Write(_buffer, frame, Version);
+            PeerFrameCodec.Write(_buffer, frame);
 
         if (_buffer.WrittenCount >= LargeBytes && _responsesAtLargeWrite == long.MaxValue)
             Volatile.Write(ref _responsesAtLargeWrite, Responses);

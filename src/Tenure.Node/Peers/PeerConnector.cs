@@ -137,24 +137,30 @@ internal sealed class PeerConnector(
             (Socket socket, IPEndPoint remote) = await connect();
             (Stream stream, ushort newest, HandshakeVerdict verdict) =
                 await HandshakeAsync(url, socket, remote, version, cancellationToken);
-            if (verdict == HandshakeVerdict.Welcome) return new OutgoingConnection(url, remote, socket, stream, version, context);
+            if (verdict == HandshakeVerdict.Welcome) return new OutgoingConnection(url, remote, socket, stream, context);
             await stream.DisposeAsync();
             if (verdict != HandshakeVerdict.OtherVersion || context.Versions.InCommonWith(newest) is not { } common || common >= version)
-                throw Declined(url, remote, verdict);
+                throw Declined(url, remote, verdict, newest);
             version = common;
             LogMessages.PeerIsOlder(context.Logger, url.Id, common);
         }
     }
 
-    private ConnectException Declined(PeerAddress url, IPEndPoint remote, HandshakeVerdict verdict)
+    private ConnectException Declined(PeerAddress url, IPEndPoint remote, HandshakeVerdict verdict, ushort newest)
     {
         if (_verdicts.IsNew($"{verdict}")) LogMessages.PeerDeclined(context.Logger, url.Id, url.Host, url.Port, verdict);
         if (verdict == HandshakeVerdict.Removed) removed();
-        // The cluster's id is stored at the first start, so correcting the flags alone changes nothing.
-        string advice = verdict == HandshakeVerdict.OtherCluster
-            ? ". If one of the two began with a mistyped --initial-cluster or token, correct it, and start that member "
-                + "with an empty data directory"
-            : "";
+        string advice = verdict switch
+        {
+            // The cluster's id is stored at the first start, so correcting the flags alone changes nothing.
+            HandshakeVerdict.OtherCluster =>
+                ". If one of the two began with a mistyped --initial-cluster or token, correct it, and start that member "
+                + "with an empty data directory",
+            HandshakeVerdict.OtherVersion =>
+                $". It speaks version {newest} of the members' protocol, and this member {context.Versions.Newest}. "
+                + "Only consecutive releases run together: see docs/upgrading.md",
+            _ => "",
+        };
         return new ConnectException($"the server at {remote} declined the connection ({verdict}){advice}");
     }
 

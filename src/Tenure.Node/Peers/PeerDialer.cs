@@ -20,14 +20,11 @@ internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector 
     private long _earlierSentBytes;
     private int _isHinted;
 
-    /// <summary>Raised with the version of each new connection.</summary>
-    public event Action<ushort>? Connected;
+    /// <summary>Raised for each new connection.</summary>
+    public event Action? Connected;
 
     /// <summary>Raised when the connection falls silent. The token ends when this dialer stops.</summary>
     public event Action<CancellationToken>? FellSilent;
-
-    /// <summary>The version that both sides have last agreed on; null if there was no connection yet.</summary>
-    public ushort? Agreed { get; private set; }
 
     /// <summary>The present connection; null if there is none, or it is silent.</summary>
     public OutgoingConnection? Alive => _replacement is null ? _connection : null;
@@ -43,9 +40,6 @@ internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector 
 
     /// <summary>How many frames were dropped because there was no connection.</summary>
     public long Failures { get; private set; }
-
-    /// <summary>The timeout for an older peer. It is longer, because the kernel also applies it to back-pressure.</summary>
-    private TimeSpan TcpTimeout => 2 * _liveness.Timeout;
 
     public void Send(PeerFrame frame)
     {
@@ -105,7 +99,7 @@ internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector 
             bool wasSilent = _replacement is not null || connection.HasTimedOut;
             if (wasSilent) connection.Abort();
             else connection.Close();
-            if (connection.HasTimedOut) log.Silent(connection, TcpTimeout);
+            if (connection.HasTimedOut) log.Silent(connection, _liveness.Silence);
             if (!wasSilent && !stop.IsCancellationRequested) LogMessages.PeerLost(context.Logger, connection.Peer.Id);
             connecting = _replacement?.FinishAsync() ?? connector.ConnectAsync(wasSilent ? null : connection, stop);
             _replacement = null;
@@ -116,21 +110,12 @@ internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector 
     private async Task UseAsync(OutgoingConnection connection, CancellationToken stop)
     {
         using CancellationTokenRegistration stopped = stop.UnsafeRegister(_ => connection.Close(), null);
-        (Agreed, _connection) = (connection.Version, connection);
+        _connection = connection;
         LogMessages.PeerConnected(context.Logger, connection.Peer.Id, connection.Peer.Host, connection.Peer.Port);
         log.Reached(connection);
-        Connected?.Invoke(connection.Version);
+        Connected?.Invoke();
         Task reading = context.Sockets.Start(connection.ReadAsync);
-        if (connection.HasKeepAlives)
-        {
-            await MonitorAsync(connection, reading, stop);
-        }
-        else
-        {
-            connection.UseTcpKeepAlive(TcpTimeout);
-            await reading;
-        }
-
+        await MonitorAsync(connection, reading, stop);
         ForgetConnection();
     }
 

@@ -7,9 +7,6 @@ namespace Tenure.Node.Peers;
 /// <summary>The frames between members. Any frame may be lost, so a sender that needs a response must retry.</summary>
 internal abstract record PeerFrame
 {
-    /// <summary>The first version of the members' protocol with this frame. It is not sent to older members.</summary>
-    public virtual ushort MinVersion => 0;
-
     /// <summary>
     /// Whether the frame overtakes the others, on the link and in the receiver's inbox (ADR 73). Such a frame must be short,
     /// and must not rely on any other frame having arrived.
@@ -20,8 +17,6 @@ internal abstract record PeerFrame
 /// <summary>A message of the Raft protocol.</summary>
 internal sealed record RaftFrame(Message Message) : PeerFrame
 {
-    public override ushort MinVersion => Message is Heartbeat or HeartbeatResponse ? PeerVersions.WithUrgentFrames : base.MinVersion;
-
     /// <summary>Even an empty AppendEntries stays behind the entries, because it checks that they have arrived.</summary>
     public override bool IsUrgent => Message is not (AppendRequest or InstallSnapshot);
 }
@@ -37,8 +32,6 @@ internal sealed record TimingFrame(Term Term, TimeSpan HeartbeatInterval, TimeSp
 {
     /// <summary>No valid settings lead to a longer time.</summary>
     public static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(100);
-
-    public override ushort MinVersion => PeerVersions.WithTimings;
 }
 
 /// <summary>Proposals for the leader.</summary>
@@ -51,21 +44,14 @@ internal sealed record ProposalFrame(Term Term, ReadOnlyMemory<byte>[] Envelopes
 /// <summary>A question about a lease. Only the leader can respond to it, because only the leader's clock counts for leases.</summary>
 internal sealed record LeaseQuestionFrame(ulong Question, LeaseQuery Query) : PeerFrame
 {
-    /// <summary>Whether members before <see cref="PeerVersions.WithLeaseCallers"/> can read the question.</summary>
-    public bool IsPlain => Query is { Caller: null, Kind: not LeaseQuestionKind.KeyExists };
-
-    public override ushort MinVersion => IsPlain ? base.MinVersion : PeerVersions.WithLeaseCallers;
-
     public override bool IsUrgent => true;
 }
 
 /// <param name="Remaining">The remaining time of the lease in whole seconds, rounded down; -1 if the lease does not
 /// exist.</param>
-internal sealed record LeaseResponseFrame(ulong Question, long Granted, long Remaining) : PeerFrame
+/// <param name="Revision">The leader's revision.</param>
+internal sealed record LeaseResponseFrame(ulong Question, long Granted, long Remaining, Revision Revision) : PeerFrame
 {
-    /// <summary>The leader's revision; null from a leader before <see cref="PeerVersions.WithLeaseCallers"/>.</summary>
-    public Revision? Revision { get; init; }
-
     /// <summary>Whether the leader's rules refuse the caller. The response then says nothing about the lease.</summary>
     public bool IsRefused { get; init; }
 
@@ -86,8 +72,7 @@ internal sealed record SnapshotPartResponseFrame(LogPosition Snapshot, long Next
 
 /// <summary>A request to the leader to change the membership.</summary>
 /// <param name="IsRepeated">Whether a leader got the request before.</param>
-/// <param name="Caller">The caller; null from a member before <see cref="PeerVersions.WithCallers"/>.</param>
-internal sealed record MembershipFrame(ulong Number, ConfigurationChange Change, bool IsRepeated, Caller? Caller = null) : PeerFrame;
+internal sealed record MembershipFrame(ulong Number, ConfigurationChange Change, bool IsRepeated, Caller Caller) : PeerFrame;
 
 /// <param name="Refusal">The reason for a refusal; null if the change has begun.</param>
 /// <param name="Begun">The entry that begins the change.</param>

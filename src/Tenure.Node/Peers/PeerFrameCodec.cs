@@ -27,24 +27,21 @@ internal static class PeerFrameCodec
         Raft = 1,
         Proposal = 2,
         LeaseQuestion = 3,
-        LeaseResponse = 4,
         SnapshotPart = 5,
         SnapshotPartResponse = 6,
-        Membership = 7,
         MembershipResponse = 8,
-        MembershipWithCaller = 9,
+        Membership = 9,
         KeepAlive = 11,
         Integrity = 13,
         Timing = 14,
 
-        // 16 must not be given again: commit 94212a2 reads another frame under it.
+        // The missing numbers belonged to frames of earlier versions.
         LeaseQuestionWithCaller = 17,
-        LeaseResponseWithRevision = 18,
+        LeaseResponse = 18,
     }
 
     /// <summary>Appends a whole frame, including its length.</summary>
-    /// <param name="version">The version of the connection; by default the newest.</param>
-    public static void Write(ArrayBufferWriter<byte> into, PeerFrame frame, ushort version = ushort.MaxValue)
+    public static void Write(ArrayBufferWriter<byte> into, PeerFrame frame)
     {
         int start = into.WrittenCount;
         into.Int32(0);
@@ -67,7 +64,7 @@ internal static class PeerFrameCodec
                 WriteLeaseQuestion(into, f);
                 break;
             case LeaseResponseFrame f:
-                WriteLeaseResponse(into, f, version >= PeerVersions.WithLeaseCallers ? f.Revision : null);
+                WriteLeaseResponse(into, f);
                 break;
             case SnapshotPartFrame f:
                 into.Byte((byte)Kind.SnapshotPart);
@@ -82,13 +79,12 @@ internal static class PeerFrameCodec
                 into.Int64(f.Next);
                 break;
             case MembershipFrame f:
-                WriteMembership(into, f, version >= PeerVersions.WithCallers ? f.Caller : null);
+                WriteMembership(into, f);
                 break;
             case MembershipResponseFrame f:
                 into.Byte((byte)Kind.MembershipResponse);
                 into.UInt64(f.Number);
-                bool isUnknown = f.Refusal == NodeFailure.Unhealthy && version < PeerVersions.WithLiveVoterChecks;
-                into.Byte((byte)(isUnknown ? NodeFailure.NotEnoughStarted : f.Refusal ?? 0));
+                into.Byte((byte)(f.Refusal ?? 0));
                 into.UInt64(f.Begun.Value);
                 break;
             case IntegrityFrame f:
@@ -119,11 +115,9 @@ internal static class PeerFrameCodec
             Kind.LeaseQuestionWithCaller => new LeaseQuestionFrame(
                 from.UInt64(), Query(ref from) with { Caller = ReadCaller(ref from), Key = new Bytes(from.Bytes()) }),
             Kind.LeaseResponse => LeaseResponse(ref from),
-            Kind.LeaseResponseWithRevision => LeaseResponse(ref from) with { Revision = new(from.Int64()), IsRefused = from.Bool() },
             Kind.SnapshotPart => new SnapshotPartFrame(RaftMessageCodec.Position(ref from), from.Int64(), from.Int64(), from.Bytes()),
             Kind.SnapshotPartResponse => new SnapshotPartResponseFrame(RaftMessageCodec.Position(ref from), from.Int64()),
-            Kind.Membership => MembershipChange(ref from, caller: null),
-            Kind.MembershipWithCaller => MembershipChange(ref from, ReadCaller(ref from)),
+            Kind.Membership => MembershipChange(ref from),
             Kind.MembershipResponse => new MembershipResponseFrame(from.UInt64(), Refusal(from.Byte()), new LogIndex(from.UInt64())),
             Kind.Integrity => IntegrityFrameCodec.TryRead(ref from),
             Kind.Timing => Timing(ref from),
@@ -134,29 +128,30 @@ internal static class PeerFrameCodec
 
     private static void WriteLeaseQuestion(ArrayBufferWriter<byte> into, LeaseQuestionFrame frame)
     {
-        into.Byte((byte)(frame.IsPlain ? Kind.LeaseQuestion : Kind.LeaseQuestionWithCaller));
+        bool isPlain = frame.Query is { Caller: null, Kind: not LeaseQuestionKind.KeyExists };
+        into.Byte((byte)(isPlain ? Kind.LeaseQuestion : Kind.LeaseQuestionWithCaller));
         into.UInt64(frame.Question);
         into.Byte((byte)frame.Query.Kind);
         into.Int64(frame.Query.Lease.Value);
-        if (frame.IsPlain) return;
+        if (isPlain) return;
         WriteCaller(into, frame.Query.Caller ?? Caller.Server);
         into.Bytes(frame.Query.Key.Span);
     }
 
     private static LeaseQuery Query(ref ByteReader from) => new((LeaseQuestionKind)from.Byte(), new LeaseId(from.Int64()));
 
-    private static void WriteLeaseResponse(ArrayBufferWriter<byte> into, LeaseResponseFrame frame, Revision? revision)
+    private static void WriteLeaseResponse(ArrayBufferWriter<byte> into, LeaseResponseFrame frame)
     {
-        into.Byte((byte)(revision is null ? Kind.LeaseResponse : Kind.LeaseResponseWithRevision));
+        into.Byte((byte)Kind.LeaseResponse);
         into.UInt64(frame.Question);
         into.Int64(frame.Granted);
         into.Int64(frame.Remaining);
-        if (revision is not { } decidedAt) return;
-        into.Int64(decidedAt.Value);
+        into.Int64(frame.Revision.Value);
         into.Bool(frame.IsRefused);
     }
 
-    private static LeaseResponseFrame LeaseResponse(ref ByteReader from) => new(from.UInt64(), from.Int64(), from.Int64());
+    private static LeaseResponseFrame LeaseResponse(ref ByteReader from) =>
+        new(from.UInt64(), from.Int64(), from.Int64(), new Revision(from.Int64())) { IsRefused = from.Bool() };
 
     private static void WriteCaller(ArrayBufferWriter<byte> into, Caller caller)
     {
@@ -166,17 +161,18 @@ internal static class PeerFrameCodec
 
     private static Caller ReadCaller(ref ByteReader from) => new(new Bytes(from.Bytes()), from.Int64());
 
-    private static void WriteMembership(ArrayBufferWriter<byte> into, MembershipFrame frame, Caller? caller)
+    private static void WriteMembership(ArrayBufferWriter<byte> into, MembershipFrame frame)
     {
-        into.Byte((byte)(caller is null ? Kind.Membership : Kind.MembershipWithCaller));
-        if (caller is not null) WriteCaller(into, caller);
+        into.Byte((byte)Kind.Membership);
+        WriteCaller(into, frame.Caller);
         into.UInt64(frame.Number);
         into.Bool(frame.IsRepeated);
         ConfigurationChangeCodec.Write(into, frame.Change);
     }
 
-    private static MembershipFrame? MembershipChange(ref ByteReader from, Caller? caller)
+    private static MembershipFrame? MembershipChange(ref ByteReader from)
     {
+        Caller caller = ReadCaller(ref from);
         ulong number = from.UInt64();
         bool isRepeated = from.Bool();
         return ConfigurationChangeCodec.TryRead(ref from) is { } change ? new MembershipFrame(number, change, isRepeated, caller) : null;

@@ -4,16 +4,10 @@ namespace Tenure.Node.Peers;
 
 /// <summary>One end of an open connection between members, after its handshake.</summary>
 /// <param name="stream">Owns the socket.</param>
-/// <param name="version">The version of the protocol that both ends use.</param>
-internal abstract class PeerLink(Socket socket, Stream stream, ushort version)
+internal abstract class PeerLink(Socket socket, Stream stream)
 {
     /// <summary>The handshake counts for the first tick.</summary>
     private int _hasRead = 1;
-
-    public ushort Version => version;
-
-    /// <summary>Whether the other end sends keep-alives. If not, use <see cref="UseTcpKeepAlive"/>.</summary>
-    public bool HasKeepAlives => version >= PeerVersions.WithKeepAlives;
 
     protected Stream Stream => stream;
 
@@ -32,10 +26,6 @@ internal abstract class PeerLink(Socket socket, Stream stream, ushort version)
             return false;
         }
     }
-
-    /// <summary>Lets the kernel end the connection when probes or data stay unacknowledged for the timeout.</summary>
-    public void UseTcpKeepAlive(TimeSpan timeout) =>
-        TcpKeepAlive.Enable(socket, idle: TimeSpan.FromSeconds(1), timeout, limitsWrites: true);
 
     /// <summary>Ends the connection, and with it the reads and writes that wait.</summary>
     public void Close() => stream.Dispose();

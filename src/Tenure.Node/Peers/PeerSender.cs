@@ -16,7 +16,6 @@ internal sealed class PeerSender
     /// <summary>Guards the start and the stop of the second dialer.</summary>
     private readonly Lock _gate = new();
     private volatile PeerDialer? _urgent;
-    private long _earlierUrgentBytes;
     private bool _isStopped;
 
     /// <param name="main">A dialer that has not been started. It alone reports what happens to the peer.</param>
@@ -26,14 +25,11 @@ internal sealed class PeerSender
         (Urls, _main, _log, _context) = (urls, main, log, context);
         _probe = new LinkProbe(() => main.Alive, () => _urgent?.Alive, log, context);
         main.FellSilent += _probe.Start;
-        main.Connected += version => DialUrgentIf(version >= PeerVersions.WithUrgentFrames);
+        main.Connected += DialUrgentOnce;
         main.Start();
     }
 
     public IReadOnlyList<PeerAddress> Urls { get; }
-
-    /// <inheritdoc cref="PeerDialer.Agreed"/>
-    public ushort? Agreed => _main.Agreed;
 
     /// <summary>Whether there is a connection now, and it is not silent.</summary>
     public bool IsConnected => _main.Alive is not null;
@@ -47,13 +43,7 @@ internal sealed class PeerSender
     /// <inheritdoc cref="PeerDialer.Failures"/>
     public long Failures => _main.Failures;
 
-    public long SentBytes
-    {
-        get
-        {
-            lock (_gate) return _main.SentBytes + _earlierUrgentBytes + (_urgent?.SentBytes ?? 0);
-        }
-    }
+    public long SentBytes => _main.SentBytes + (_urgent?.SentBytes ?? 0);
 
     public void Send(PeerFrame frame) => (frame.IsUrgent && _urgent is { Alive: not null } urgent ? urgent : _main).Send(frame);
 
@@ -74,20 +64,15 @@ internal sealed class PeerSender
     {
         lock (_gate) _isStopped = true;
         _main.Stop();
-        DialUrgentIf(false);
+        _urgent?.Stop();
     }
 
-    private void DialUrgentIf(bool isWanted)
+    private void DialUrgentOnce()
     {
-        PeerDialer? needless = null;
         lock (_gate)
         {
-            if (isWanted && !_isStopped) _urgent ??= DialUrgent();
-            else (needless, _urgent) = (_urgent, null);
-            _earlierUrgentBytes += needless?.SentBytes ?? 0;
+            if (!_isStopped) _urgent ??= DialUrgent();
         }
-
-        needless?.Stop();
     }
 
     private PeerDialer DialUrgent()

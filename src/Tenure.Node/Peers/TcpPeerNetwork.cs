@@ -74,15 +74,6 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     /// <summary>The peers to which this member is connected now.</summary>
     public IEnumerable<NodeId> Connected => _senders.Where(sender => sender.Value.IsConnected).Select(sender => sender.Key);
 
-    public NodeId? FindPeerWithout(ushort version) =>
-        _senders.Keys.Where(peer => !Knows(peer, version)).Cast<NodeId?>().FirstOrDefault();
-
-    /// <summary>Whether a peer was last seen with an older version.</summary>
-    public bool AnyIsOlderThan(ushort version) => _senders.Values.Any(sender => sender.Agreed < version);
-
-    public bool Knows(NodeId peer, ushort version) =>
-        (_senders.GetValueOrDefault(peer) ?? _guests.GetValueOrDefault(peer))?.Agreed >= version;
-
     /// <inheritdoc cref="PeerSender.PassesOnlyUrgentFrames"/>
     public bool PassesOnlyUrgentFrames(NodeId peer) => _senders.GetValueOrDefault(peer) is { PassesOnlyUrgentFrames: true };
 
@@ -233,8 +224,8 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
             using CancellationTokenSource late = new(_context.HandshakeTimeout, _context.Time);
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, late.Token);
             await using Stream stream = await _context.Streams.AcceptAsync(socket, deadline.Token);
-            if (await WelcomeAsync(stream, remote, deadline.Token) is var (peer, version))
-                await ReadAsync(peer, new IncomingConnection(peer.Id, remote, socket, stream, version, _context));
+            if (await WelcomeAsync(stream, remote, deadline.Token) is { } peer)
+                await ReadAsync(peer, new IncomingConnection(peer.Id, remote, socket, stream, _context));
         }
         catch (AuthenticationException exception)
         {
@@ -315,7 +306,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         _isCut ? ValueTask.CompletedTask : _sink.FrameArrivedAsync(peer, frame, cancellationToken);
 
     /// <summary>Responds to the hello. Returns null if the connection is not from a member.</summary>
-    private async Task<(PeerAddress Peer, ushort Version)?> WelcomeAsync(Stream stream, EndPoint? remote, CancellationToken deadline)
+    private async Task<PeerAddress?> WelcomeAsync(Stream stream, EndPoint? remote, CancellationToken deadline)
     {
         byte[] words = new byte[Handshake.HelloSize];
         if (!await PeerConnection.TryReadExactlyAsync(stream, words, deadline)) return null;
@@ -339,7 +330,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         Handshake.WriteReply(words, _context.Versions.Newest, verdict);
         await stream.WriteAsync(words.AsMemory(0, Handshake.ReplySize), deadline);
         if (verdict == HandshakeVerdict.Welcome)
-            return (PeerAddress.TryParse(hello.From, Encoding.UTF8.GetString(url)) ?? new PeerAddress(hello.From, "", 0), hello.Version);
+            return PeerAddress.TryParse(hello.From, Encoding.UTF8.GetString(url)) ?? new PeerAddress(hello.From, "", 0);
 
         if (_refusals.IsNew($"{hello.From} {verdict}")) LogMessages.PeerTurnedAway(_logger, remote, hello.From, hello.ClusterId, verdict);
         return null;

@@ -61,12 +61,10 @@ internal sealed class AuthorizingNode(IClusterNode node) : IClusterNode
             if (rules.IsEnabled) CallIdentity.AcceptBy(rules);
             return result;
         }
-        catch (NodeException exception) when (exception.Failure is NodeFailure.PermissionDenied or NodeFailure.MembersTooOld)
+        catch (NodeException exception) when (exception.Failure == NodeFailure.PermissionDenied)
         {
-            // This member may have failed to recognize the caller by its old rules, or the leader checks no callers.
-            bool isRefused = exception.Failure == NodeFailure.PermissionDenied;
-            bool isAllowed = !isRefused && IsRootRecent && query.RefusalBy(Root) is null;
-            if (!isAllowed && query.RefusalBy(await ReadAsync(cancellationToken)) is { } refusal) throw new AccessException(refusal);
+            // This member may have failed to recognize the caller by its old rules.
+            if (query.RefusalBy(await ReadAsync(cancellationToken)) is { } refusal) throw new AccessException(refusal);
             return await node.QueryLeaseAsync(query, cancellationToken);
         }
     }
@@ -86,7 +84,7 @@ internal sealed class AuthorizingNode(IClusterNode node) : IClusterNode
         await node.DefragmentAsync(cancellationToken);
     }
 
-    /// <summary>The leader checks the caller again, unless it has an older version.</summary>
+    /// <summary>The leader checks the caller again.</summary>
     public async ValueTask<IReadOnlyList<Member>> ChangeMembersAsync(MemberChange request, CancellationToken cancellationToken)
     {
         StoreRoot root = await ReadAsync(cancellationToken);

@@ -16,8 +16,6 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
 
     private static readonly HttpRequestOptionsKey<bool> IsSecure = new("tls");
 
-    private const string Older = "is older and has no dashboard";
-
     private Task _polling = Task.CompletedTask;
     private long _polledAt;
     private long _respondedAt;
@@ -35,8 +33,8 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
     /// <summary>Why the report is old or missing; null if it is new.</summary>
     public string? Problem => IsFresh ? _problem : "has not responded yet";
 
-    /// <summary>Whether the member gives no response at all. One of an older version responds that it does not know the question.</summary>
-    public bool IsSilent => IsFresh && _problem is not null and not Older;
+    /// <summary>Whether the member gives no usable response.</summary>
+    public bool IsSilent => IsFresh && _problem is not null;
 
     /// <summary>
     /// Opens a connection. The framework would keep the certificates of its first connection, so it sees only plain http,
@@ -113,7 +111,6 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
     private static string Explain(Exception exception) => exception switch
     {
         OperationCanceledException => "does not respond in time",
-        HttpRequestException { StatusCode: HttpStatusCode.NotFound } => Older,
         HttpRequestException { InnerException: ConnectException { IsRefused: true } } => "refuses connections",
         HttpRequestException { InnerException: AuthenticationException distrust } => $"cannot be trusted: {distrust.Message}",
         HttpRequestException { InnerException: ConnectException failure } => $"cannot be reached: {failure.Message}",

@@ -24,9 +24,6 @@ internal sealed class SpaceQuota(ClusterNode node, long? configured, SizeCompact
     /// <summary>What the writes in flight may add.</summary>
     private long _reserved;
 
-    /// <summary>The size at which a write was last refused without an alarm, or -1.</summary>
-    private long _refusedAt = -1;
-
     /// <summary>The quota to report, so that an alert on it comes before the alarm; null if it is switched off.</summary>
     public long? Bytes => configured == None ? null : Limit;
 
@@ -42,7 +39,7 @@ internal sealed class SpaceQuota(ClusterNode node, long? configured, SizeCompact
     public long Budget => configured is null ? node.Memory.DefaultQuotaBytes : node.Memory.StoreBytes;
 
     /// <summary>Whether this member refuses writes, even if the cluster has no alarm.</summary>
-    public bool IsRefusing => node.Root.Size is var size && (size >= MemoryLimit || size == Volatile.Read(ref _refusedAt));
+    public bool IsRefusing => node.Root.Size >= MemoryLimit;
 
     /// <summary>The limit that follows from the memory, and not from the operator's quota.</summary>
     private long MemoryLimit => configured is null ? Limit : MaxSize;
@@ -82,7 +79,10 @@ internal sealed class SpaceQuota(ClusterNode node, long? configured, SizeCompact
             // Each round halves the history, so there are few.
         }
 
-        return Fits(needed) || !await TryRefuseAsync(needed, cancellationToken);
+        if (Fits(needed)) return true;
+        await node.ProposeAsync(new AlarmCommand(Alarm, Raises: true), cancellationToken);
+        logger.QuotaReached(node.Root.Size, Limit);
+        return false;
     }
 
     /// <summary>
@@ -138,28 +138,6 @@ internal sealed class SpaceQuota(ClusterNode node, long? configured, SizeCompact
         {
             if (!hasRoom) _turn.Release();
         }
-    }
-
-    /// <summary>
-    /// The alarm cannot be raised while a member may have a version that does not know alarms. An operator's quota then
-    /// does not count yet, so that an upgrade goes on. A limit of the memory does: each member refuses by itself.
-    /// </summary>
-    private async ValueTask<bool> TryRefuseAsync(long needed, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await node.ProposeAsync(new AlarmCommand(Alarm, Raises: true), cancellationToken);
-            Volatile.Write(ref _refusedAt, -1);
-        }
-        catch (NodeException exception) when (exception.Failure == NodeFailure.MembersTooOld)
-        {
-            if (node.Root.Size + needed < MemoryLimit) return false;
-            long size = node.Root.Size;
-            if (Interlocked.Exchange(ref _refusedAt, size) == size) return true;
-        }
-
-        logger.QuotaReached(node.Root.Size, Limit);
-        return true;
     }
 
     /// <summary>Space for one command in flight.</summary>

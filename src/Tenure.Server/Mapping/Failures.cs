@@ -71,7 +71,6 @@ internal static class Failures
         NodeFailure.TooManyMembers => EtcdErrors.TooManyMembers,
         NodeFailure.Unhealthy => EtcdErrors.Unhealthy,
         NodeFailure.Unavailable => EtcdErrors.MemberUnavailable,
-        NodeFailure.MembersTooOld => EtcdErrors.NotCapable,
         NodeFailure.RulesUnknown => EtcdErrors.RulesUnknown,
         NodeFailure.PermissionDenied => EtcdErrors.PermissionDenied,
         _ => throw new InvariantException($"The node's failure {failure} has no etcd error."),

@@ -26,8 +26,7 @@ internal sealed class KvService(
 
     public async ValueTask<GrpcReply<IMessage>> RangeAsync(RangeRequest request, ServerCall call)
     {
-        if (IsKeyCheck(request) && IsForLeader(request) && await TryCheckAtLeaderAsync(request, call.Cancellation) is { } count)
-            return count;
+        if (IsKeyCheck(request) && IsForLeader(request)) return await CheckAtLeaderAsync(request, call.Cancellation);
 
         GrpcReply<DeferredRange> read = await ReadAsync(request, call.Cancellation);
         return read.Value is { } range ? await results.OfReadAsync(range, headers.At(range.Revision), call) : read.Status;
@@ -104,20 +103,12 @@ internal sealed class KvService(
     /// <summary>The library adds a limit to learn whether this member lags, so that count has to wait for a lagging member's log.</summary>
     private bool IsForLeader(RangeRequest check) => check.Limit == 0 ? node.Status.IsBehind : node.Status.AwaitsLongEntry;
 
-    /// <summary>Returns null if the leader's version is too old for that.</summary>
-    private async ValueTask<RangeResponse?> TryCheckAtLeaderAsync(RangeRequest request, CancellationToken cancellationToken)
+    private async ValueTask<RangeResponse> CheckAtLeaderAsync(RangeRequest request, CancellationToken cancellationToken)
     {
-        try
-        {
-            LeaseQuery query = new(LeaseQuestionKind.KeyExists, LeaseId.None) { Key = new Bytes(request.Key.Memory) };
-            LeaseQueryResult result = await node.QueryLeaseAsync(query, cancellationToken);
-            counts?.Read();
-            return new RangeResponse { Header = headers.At(result.Revision), Count = result.Found is null ? 0 : 1 };
-        }
-        catch (NodeException exception) when (exception.Failure == NodeFailure.MembersTooOld)
-        {
-            return null;
-        }
+        LeaseQuery query = new(LeaseQuestionKind.KeyExists, LeaseId.None) { Key = new Bytes(request.Key.Memory) };
+        LeaseQueryResult result = await node.QueryLeaseAsync(query, cancellationToken);
+        counts?.Read();
+        return new RangeResponse { Header = headers.At(result.Revision), Count = result.Found is null ? 0 : 1 };
     }
 
     private async ValueTask<GrpcReply<DeferredRange>> ReadAsync(RangeRequest request, CancellationToken cancellationToken)

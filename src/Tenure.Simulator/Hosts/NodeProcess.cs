@@ -70,7 +70,7 @@ internal sealed class NodeProcess
             machine.Random.Next(),
             Now,
             hashChecks: machine.Settings.HashChecks,
-            checkpoints: machine.Settings.Checkpoints(machine.World.Seed, machine.Id))
+            checkpointInterval: machine.Settings.Checkpoints(machine.World.Seed, machine.Id))
         {
             ChecksReconfiguration = machine.World.ChecksReconfiguration,
             MaxCost = machine.Settings.MaxCost,

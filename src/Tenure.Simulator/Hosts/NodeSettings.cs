@@ -34,7 +34,7 @@ internal sealed record NodeSettings
         ChecksIntegrity ? HashCheckOptions.Default with { Interval = TimeSpan.FromSeconds(1) } : HashCheckOptions.Off;
 
     /// <summary>When a member writes checkpoints of leases, by the run's seed and the member's id.</summary>
-    public Func<ulong, NodeId, CheckpointPolicy?> Checkpoints { get; init; } = SimulatedCheckpoints.PolicyOf;
+    public Func<ulong, NodeId, TimeSpan?> Checkpoints { get; init; } = SimulatedCheckpoints.IntervalOf;
 
     /// <summary>A simulated store is small, so an entry may count as long with far fewer keys than in production.</summary>
     public int MaxCost { get; init; } = LongEntry.MinCost;

@@ -10,11 +10,11 @@ internal static class SimulatedCheckpoints
     public static bool AreIn(ulong seed) => RandomStream.Of(seed, "checkpoints").Chance(150);
 
     /// <summary>Members differ. The intervals are short, so that checkpoints race with renewals.</summary>
-    public static CheckpointPolicy? PolicyOf(ulong seed, NodeId member)
+    public static TimeSpan? IntervalOf(ulong seed, NodeId member)
     {
         RandomStream random = RandomStream.Of(seed, $"checkpoints of {member}");
         return AreIn(seed) && random.Chance(800)
-            ? new CheckpointPolicy(random.Between(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(600)), () => null)
+            ? random.Between(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(600))
             : null;
     }
 }

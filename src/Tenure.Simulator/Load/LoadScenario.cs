@@ -10,7 +10,7 @@ namespace Tenure.Simulator.Load;
 internal sealed record LoadScenario(LoadKind Kind, NodeSettings Nodes, int BytesPerSecond, bool HasCheckpoints)
 {
     /// <summary>As in production, only leases that are seldom renewed get a checkpoint.</summary>
-    private static readonly CheckpointPolicy Checkpoints = new(HeldLease.TimeToLive * 0.4, () => null);
+    private static readonly TimeSpan Checkpoints = HeldLease.TimeToLive * 0.4;
 
     /// <summary>The library counts its key after each renewal. At a leader whose loop is full, that waits for its turn.</summary>
     public bool HasPromptReads => Kind != LoadKind.SlowApplying;

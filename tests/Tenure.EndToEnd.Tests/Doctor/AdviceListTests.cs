@@ -16,6 +16,7 @@ public sealed partial class AdviceListTests
         ["set their clocks with NTP"] = Hardware,
         ["use TLS where the server has it"] = "the finding needs a server beyond this machine",
         ["upgrade to {"] = "it needs releases of etcd that the tests do not have",
+        ["a new leader sends it"] = "it needs a leader that ignores a follower's rejections, which no supported release does",
         ["run the command again"] = "the finding lasts only for one election timeout",
         ["check the network between"] = Search,
         ["check the members' logs"] = Search,

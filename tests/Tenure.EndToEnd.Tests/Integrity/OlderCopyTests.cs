@@ -1,11 +1,8 @@
-using Tenure.EndToEnd.Tests.Doctor;
 using Tenure.EndToEnd.Tests.Recovery;
 
 namespace Tenure.EndToEnd.Tests.Integrity;
 
-/// <summary>
-/// A follower starts with an older copy of its directory, with this version or an earlier one on either side.
-/// </summary>
+/// <summary>A follower of this version or the previous one starts with an older copy of its directory.</summary>
 [Trait("Category", "Liveness")]
 [Trait("Category", "All")]
 public sealed class OlderCopyTests
@@ -31,32 +28,6 @@ public sealed class OlderCopyTests
         if (!isFollowerReleased)
             await follower.Process.Errors.WaitForAsync(
                 line => line.Contains("The log of this member went back", StringComparison.Ordinal), "the warning");
-    }
-
-    [SkippableFact]
-    [FollowsAdvice("a new leader sends it")]
-    [Trait("Category", "Long")]
-    public async Task With_a_leader_of_version_467_the_doctor_finds_an_old_follower_and_a_new_one_stops()
-    {
-        Installed.Program("etcdctl", "etcd-client");
-        await using TenureCluster cluster = await TenureCluster.StartAsync(Three, Released.Version467.Command);
-        (ClusterMember leader, ClusterMember follower) = await GoBackAsync(cluster, Released.Version467.Command);
-
-        Findings found = await Findings.UntilAsync(leader.ClientUrl, "lag", $"broken: {follower.Name} does not catch up");
-        await found.AdviceOf("lag").RunAsync();
-        await Findings.UntilAsync(leader.ClientUrl, "lag", "ok");
-        await cluster.UntilHealthyAsync();
-
-        (leader, follower) = await GoBackAsync(cluster, TenureCommand.File);
-
-        (await follower.Process.WaitForExitAsync()).ShouldBe(1);
-        follower.Process.Errors.Lines.Last(line => line.StartsWith("tenure: ", StringComparison.Ordinal))
-            .ShouldContain("restart or upgrade that leader");
-
-        await leader.StopAsync();
-        await leader.RestartAsync();
-        await follower.RestartAsync();
-        await cluster.UntilHealthyAsync();
     }
 
     private static async Task<(ClusterMember Leader, ClusterMember Follower)> GoBackAsync(TenureCluster cluster, string followerFile)

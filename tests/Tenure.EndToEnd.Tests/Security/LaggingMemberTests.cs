@@ -89,29 +89,6 @@ public sealed class LaggingMemberTests : IDisposable
         (await TenureCommand.RunAsync("backup", last.DataFolder, _folder["backup"])).Text.ShouldContain("at revision 2 ");
     }
 
-    [SkippableFact]
-    [Trait("Category", "Long")]
-    public async Task In_a_mixed_cluster_with_users_the_members_are_changed_through_an_upgraded_one()
-    {
-        await using TenureCluster cluster = await TenureCluster.StartAsync(
-            new ClusterOptions(Members: 3, ElectionMs: 3000), Released.Version467.Command);
-        ClusterMember old = await cluster.LeaderAsync(), upgraded = cluster.Members.First(member => member != old);
-        await EnableUsersAsync(old);
-        await upgraded.StopAsync();
-        cluster.File = TenureCommand.File;
-        await upgraded.RestartAsync();
-        MemberStatus status = await Eventually.HasAsync("the member listens", upgraded.StatusAsync);
-        string[] update = ["--user", Root, "member", "update", $"{status.MemberId:x}", "--peer-urls", upgraded.PeerUrl];
-
-        (await upgraded.Grpc.CallAsync(EtcdMethods.MemberRemove, new MemberRemoveRequest { ID = status.MemberId }.ToByteArray())).IsOk
-            .ShouldBeFalse();
-        await Ctl(upgraded).RunAsync(update);
-
-        await new Client(cluster.Endpoints, "no prefix").RunAsync("--user", Root, "move-leader", $"{status.MemberId:x}");
-        (await Ctl(old).RefusedAsync(update)).Error.ShouldEndWith(EtcdErrors.NotCapable.Message);
-        await Ctl(upgraded).RunAsync(update);
-    }
-
     /// <summary>A valid request where an empty one would be refused for being empty.</summary>
     private static IMessage RequestFor(string method) => method switch
     {

@@ -77,22 +77,6 @@ public sealed class LostLogTests
         _cluster.RunUntil(() => _cluster.Alive.All(core => core.Root.Revision == leader.Root.Revision), "the lost entries");
     }
 
-    /// <summary>Losing the rejections, and counting them as heard, is a stand-in for an older leader.</summary>
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_follower_reports_a_leader_that_ignores_its_rejections_but_not_one_that_does_not_receive_from_it(bool isHeard)
-    {
-        NodeCore leader = _cluster.ElectLeader();
-        NodeCore follower = GoBack(_cluster.Follower, puts: 3);
-        _cluster.Loses = (_, frame) =>
-            frame is RaftFrame { Message: var message } && message.From == follower.Id && (!isHeard || message is AppendRejected);
-
-        _cluster.Run(StallDetector.Timeout + TimeSpan.FromSeconds(3));
-
-        _cluster.Integrity.ShouldBe(isHeard ? [(follower.Id, new ReplicationStalled(leader.Id, leader.Applied))] : []);
-    }
-
     private NodeCore GoBack(NodeCore member, int puts)
     {
         MemoryDisk copy = _cluster.DiskOf(member).Copy();

@@ -16,11 +16,10 @@ public sealed class CheckpointTests
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly CoreCluster _cluster;
-    private NodeId? _olderMember;
 
     public CheckpointTests()
     {
-        _cluster = new(3, checkpoints: new CheckpointPolicy(Interval, () => _olderMember));
+        _cluster = new(3, checkpoints: Interval);
         _cluster.Finish(_cluster.Propose(_cluster.ElectLeader(), new LeaseGrantCommand(Id, 60)));
     }
 
@@ -34,7 +33,7 @@ public sealed class CheckpointTests
         StoreRoot root = store.Publish();
         Grantor grantor = new(TimeSpan.Zero);
         grantor.Promote(root.ScanLeases(), MonotonicTime.Zero);
-        Checkpointer checkpointer = new(new CheckpointPolicy(Interval, () => null), grantor, _ => { }, MonotonicTime.Zero);
+        Checkpointer checkpointer = new(Interval, grantor, MonotonicTime.Zero);
         foreach (Lease lease in root.ScanLeases().SkipLast(1)) checkpointer.Restarted(lease.Id);
 
         checkpointer.Next(root, MonotonicTime.Zero + Interval).ShouldBeNull();
@@ -97,20 +96,6 @@ public sealed class CheckpointTests
         }
 
         _cluster.Leader.Commit.ShouldBe(before);
-    }
-
-    [Fact]
-    public void Nothing_is_written_until_all_members_support_it_and_the_leader_says_so()
-    {
-        _olderMember = _cluster.Follower.Id;
-        LogIndex before = _cluster.Leader.Commit;
-        _cluster.Run(3 * Interval);
-        _cluster.Leader.Commit.ShouldBe(before);
-        _cluster.Incidents.ShouldContain((_cluster.Leader.Id, IncidentKind.CheckpointsSkipped));
-
-        _olderMember = null;
-        _cluster.Run(Interval);
-        Stored!.RemainingSeconds.ShouldBeInRange(40, 46);
     }
 
     [Fact]

@@ -49,7 +49,7 @@ internal sealed class CoreCluster
         HashCheckOptions? hashChecks = null,
         long maxInflightBytes = long.MaxValue,
         Func<NodeId, TimeoutTuning?>? tuning = null,
-        CheckpointPolicy? checkpoints = null)
+        TimeSpan? checkpoints = null)
     {
         Checkpoints = checkpoints;
         _tuning = tuning;
@@ -102,7 +102,7 @@ internal sealed class CoreCluster
     public HashCheckOptions? HashChecks { get; set; }
 
     /// <inheritdoc cref="HashChecks"/>
-    public CheckpointPolicy? Checkpoints { get; set; }
+    public TimeSpan? Checkpoints { get; set; }
 
     /// <summary>What the integrity checks have reported, and at which member.</summary>
     public List<(NodeId At, IntegrityEffect Effect)> Integrity { get; } = [];
@@ -134,7 +134,7 @@ internal sealed class CoreCluster
             seed: id.Value,
             Now,
             hashChecks: HashChecks,
-            checkpoints: Checkpoints)
+            checkpointInterval: Checkpoints)
         {
             IsBatchOver = () => SlowAppliers.Contains(id),
         };

@@ -39,11 +39,12 @@ public sealed class LaggingRulesTests
     [Theory]
     [InlineData(false, 4)]
     [InlineData(true, 3)]
-    public void A_change_without_a_caller_counts_only_while_users_are_disabled(bool hasUsers, int members)
+    public void An_anonymous_change_counts_only_while_users_are_disabled(bool hasUsers, int members)
     {
         if (hasUsers) EnableUsers();
 
-        _leader.Handle(new FrameReceived(_follower.Id, new MembershipFrame(1, Addition, IsRepeated: false)), _cluster.Now);
+        MembershipFrame request = new(1, Addition, IsRepeated: false, Caller.Anonymous);
+        _leader.Handle(new FrameReceived(_follower.Id, request), _cluster.Now);
         _cluster.Run(TimeSpan.FromSeconds(1));
 
         _leader.Members.Members.Count.ShouldBe(members);

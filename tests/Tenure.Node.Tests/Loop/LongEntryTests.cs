@@ -43,7 +43,7 @@ public sealed class LongEntryTests
         ["with its next lease"] = [Deletion, new PutCommand(OwnKey, default) { Lease = Large }, new LeaseRevokeCommand(Large)],
     };
 
-    private readonly CoreCluster _cluster = new(3, Policy, checkpoints: new CheckpointPolicy(TimeSpan.FromHours(1), () => null));
+    private readonly CoreCluster _cluster = new(3, Policy, checkpoints: TimeSpan.FromHours(1));
     private readonly NodeCore _leader;
     private readonly NodeCore _follower;
 

@@ -80,10 +80,6 @@ public sealed class NodeLoopTests
         {
         }
 
-        public bool Knows(NodeId peer, ushort version) => true;
-
-        public NodeId? FindPeerWithout(ushort version) => null;
-
         public void Flush()
         {
         }

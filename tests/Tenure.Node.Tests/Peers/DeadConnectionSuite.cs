@@ -68,7 +68,7 @@ public abstract class DeadConnectionSuite : IAsyncLifetime
 
         await TestPeer.UntilAsync("an urgent frame arrives", () =>
         {
-            _dialer.Network.Send(_acceptor.Id, new LeaseResponseFrame(1, 10, 10));
+            _dialer.Network.Send(_acceptor.Id, new LeaseResponseFrame(1, 10, 10, Revision: default));
             _dialer.Network.Flush();
             return !_acceptor.Frames.IsEmpty;
         });

@@ -50,15 +50,13 @@ public sealed class PeerFrameCodecTests
             (nameof(RaftFrame), 1),
             (nameof(ProposalFrame), 2),
             (nameof(LeaseQuestionFrame), 3),
-            (nameof(LeaseResponseFrame), 4),
+            (nameof(LeaseResponseFrame), 18),
             (nameof(SnapshotPartFrame), 5),
             (nameof(SnapshotPartResponseFrame), 6),
-            (nameof(MembershipFrame), 7),
-            (nameof(MembershipResponseFrame), 8),
             (nameof(MembershipFrame), 9),
+            (nameof(MembershipResponseFrame), 8),
             (nameof(TimingFrame), 14),
             (nameof(LeaseQuestionFrame), 17),
-            (nameof(LeaseResponseFrame), 18),
         ]);
     }
 
@@ -111,14 +109,14 @@ public sealed class PeerFrameCodecTests
         new RaftFrame(new InstallSnapshot(From, To, Term, new LogBase(Position, Members), 77)),
         new ProposalFrame(Term, [new byte[] { 1, 2, 3 }, Array.Empty<byte>()]),
         new LeaseQuestionFrame(7, new(LeaseQuestionKind.TimeToLive, new(-5))),
-        new LeaseResponseFrame(7, 10, -1),
+        new LeaseResponseFrame(7, 10, -1, new(4)),
         new SnapshotPartFrame(Position, 256, 1000, new byte[] { 1, 2, 3 }),
         new SnapshotPartResponseFrame(Position, 259),
-        new MembershipFrame(7, new AddLearner(From, default), IsRepeated: true),
-        new MembershipFrame(7, new AddVoter(From, default), IsRepeated: true),
-        new MembershipFrame(7, new PromoteLearner(From), IsRepeated: true),
-        new MembershipFrame(7, new RemoveMember(From), IsRepeated: true),
-        new MembershipFrame(7, new UpdateMember(From, new byte[] { 4, 5 }), IsRepeated: true),
+        new MembershipFrame(7, new AddLearner(From, default), IsRepeated: true, Store.Caller.Anonymous),
+        new MembershipFrame(7, new AddVoter(From, default), IsRepeated: true, Store.Caller.Anonymous),
+        new MembershipFrame(7, new PromoteLearner(From), IsRepeated: true, Store.Caller.Anonymous),
+        new MembershipFrame(7, new RemoveMember(From), IsRepeated: true, Store.Caller.Anonymous),
+        new MembershipFrame(7, new UpdateMember(From, new byte[] { 4, 5 }), IsRepeated: true, Store.Caller.Anonymous),
         new MembershipResponseFrame(7, NodeFailure.PeerUrlExists, new LogIndex(9)),
         new MembershipResponseFrame(7, null, new LogIndex(9)),
         new MembershipFrame(7, new RemoveMember(From), IsRepeated: false, new Store.Caller(Store.Bytes.Utf8("root"), 5)),
@@ -127,7 +125,7 @@ public sealed class PeerFrameCodecTests
         new RaftFrame(new HeartbeatResponse(From, To, Term, 77)),
         new LeaseQuestionFrame(
             7, new(LeaseQuestionKind.KeyExists, default) { Caller = Store.Caller.Anonymous, Key = Store.Bytes.Utf8("k") }),
-        new LeaseResponseFrame(7, 10, 9) { Revision = new(5), IsRefused = true },
+        new LeaseResponseFrame(7, 10, 9, new(5)) { IsRefused = true },
     ];
 
     private static Entry Entry(ulong index, string text) =>

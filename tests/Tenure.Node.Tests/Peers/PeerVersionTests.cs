@@ -17,9 +17,9 @@ public sealed class PeerVersionTests
     private static readonly NodeId Listener = new(2);
 
     [Theory]
-    [InlineData(2, 3)]
-    [InlineData(3, 2)]
-    [InlineData(3, 3)]
+    [InlineData(7, 8)]
+    [InlineData(8, 7)]
+    [InlineData(8, 8)]
     public async Task Members_reach_each_other_where_they_have_a_version_in_common(int callersNewest, int listenersNewest)
     {
         var log = new LineLog();
@@ -33,44 +33,29 @@ public sealed class PeerVersionTests
         calling.Flush();
 
         (await heard.Frames.WaitAsync(Deadline)).ShouldBeTrue("no frame arrived");
-        (calling.FindPeerWithout(3) is null).ShouldBe(callersNewest == 3 && listenersNewest == 3);
     }
 
     [Fact]
-    public async Task An_older_member_gets_no_keep_alives_and_need_not_send_any()
+    public async Task A_member_without_a_version_in_common_is_refused_with_the_reason()
     {
-        await using var older = new TestPeer(1, PeerStreams.Plain, versions: new PeerVersions(2, 3));
-        await using var newer = new TestPeer(2, PeerStreams.Plain);
-        await using var clock = new TestPeer(3, PeerStreams.Plain);
+        LineLog olderLog = new(), log = new();
+        await using TcpPeerNetwork older = Start(Listener, newest: 6, new CountingSink(), olderLog, out int olderPort);
+        await using TcpPeerNetwork present = Start(Caller, PeerVersions.Known.Newest, new CountingSink(), log, out int port);
 
-        newer.Network.ConnectTo(
-            [new PeerAddress(older.Id, "127.0.0.1", older.EndPoint.Port), new PeerAddress(clock.Id, "127.0.0.1", clock.EndPoint.Port)]);
-        await newer.LoggedAsync("PeerConnected", 2);
+        present.ConnectTo([new PeerAddress(Listener, "127.0.0.1", olderPort)]);
+        older.ConnectTo([new PeerAddress(Caller, "127.0.0.1", port)]);
 
-        // A keep-alive has five bytes, so this is twice the timeout.
-        await TestPeer.UntilAsync("ten keep-alives are sent", () => SentTo(clock) >= 50);
-        SentTo(older).ShouldBe(0);
-        newer.Network.Connected.ShouldContain(older.Id);
-
-        long SentTo(TestPeer peer) => newer.Network.Traffic.Single(traffic => traffic.Peer == peer.Id).SentBytes;
-    }
-
-    [Fact]
-    public async Task A_member_that_was_never_seen_may_be_of_any_version()
-    {
-        await using TcpPeerNetwork calling = Start(Caller, 3, new CountingSink(), NullLogger.Instance, out _);
-        using var closed = PortLease.Take();
-
-        calling.ConnectTo([new PeerAddress(Listener, "127.0.0.1", closed.Number)]);
-
-        calling.FindPeerWithout(2).ShouldNotBeNull();
+        await log.WaitForAsync("PeerTurnedAway").WaitAsync(Deadline);
+        await log.WaitForAsync("PeerUnreachable", "It speaks version 6 of the members' protocol, and this member 7");
+        present.Connected.ShouldBeEmpty();
+        older.Connected.ShouldBeEmpty();
     }
 
     private static TcpPeerNetwork Start(NodeId self, int newest, CountingSink sink, ILogger log, out int port)
     {
         Socket listener = TcpPeerNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0));
         port = ((IPEndPoint)listener.LocalEndPoint!).Port;
-        return TcpPeerNetwork.Start(
-            0xC1, self, "", [listener], () => MemberTable.OfFirst([]), sink, TimeProvider.System, log, new PeerVersions(2, (ushort)newest));
+        PeerVersions versions = new(Math.Min(PeerVersions.Known.Oldest, (ushort)newest), (ushort)newest);
+        return TcpPeerNetwork.Start(0xC1, self, "", [listener], () => MemberTable.OfFirst([]), sink, TimeProvider.System, log, versions);
     }
 }

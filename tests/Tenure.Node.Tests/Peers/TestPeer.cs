@@ -12,7 +12,7 @@ internal sealed class TestPeer : IPeerSink, IAsyncDisposable
 {
     private readonly Testing.LineLog _log = new();
 
-    public TestPeer(ulong id, PeerStreams streams, IPEndPoint? listen = null, PeerVersions? versions = null, bool announces = true)
+    public TestPeer(ulong id, PeerStreams streams, IPEndPoint? listen = null, bool announces = true)
     {
         Socket listener = TcpPeerNetwork.Listen(listen ?? new IPEndPoint(IPAddress.Loopback, 0));
         (Id, EndPoint) = (new NodeId(id), (IPEndPoint)listener.LocalEndPoint!);
@@ -25,7 +25,7 @@ internal sealed class TestPeer : IPeerSink, IAsyncDisposable
             this,
             TimeProvider.System,
             _log,
-            versions,
+            versions: null,
             streams);
     }
 
