@@ -12,11 +12,11 @@ public sealed class DeploymentTests(SharedPostgres shared) : IClassFixture<Share
 
     [SkippableFact]
     public async Task A_group_follows_the_leaders() =>
-        await KindChanges.FromLeaderToGroupAndBackAsync(Released.Previous, await PlaceAsync());
+        await KindChanges.FromLeaderToGroupAndBackAsync(await PlaceAsync());
 
     [SkippableFact]
     public async Task A_job_follows_the_group() =>
-        await KindChanges.FromGroupToJobAndBackAsync(Released.Previous, await PlaceAsync());
+        await KindChanges.FromGroupToJobAndBackAsync(await PlaceAsync());
 
     private async Task<string[]> PlaceAsync() => ["--connection", (await shared.Server).ConnectionString];
 }

@@ -11,21 +11,11 @@ public sealed record Released(string Commit)
     public static Released Previous { get; } =
         new(File.ReadAllText(Path.Combine(SourceTree.Root, "tests", "Released", "upgrade-from")).Trim());
 
-    /// <summary>Version 0.1.467, whose members lack what some tests are about. Only the long run builds it.</summary>
-    public static Released Version467 { get; } = new("b00d4a8");
-
-    /// <summary>Version 0.1.535, which knows no aliases, holds or other kinds. Only the long run builds it.</summary>
-    public static Released Version535 { get; } = new("10949f9");
-
     /// <summary>Version 0.1.878, whose backups name no end of a log.</summary>
     public static Released Version878 { get; } = new("8227fb2");
 
     /// <summary>The commit whose data tools/release/keep-release.sh is keeping; null in a run of the tests.</summary>
     public static string? Keeping { get; } = Environment.GetEnvironmentVariable("TENURE_KEEP");
-
-    /// <summary>The previous release, and in the long run also <see cref="Version535"/>, for a theory.</summary>
-    public static TheoryData<string> PreviousAnd535 =>
-        TestRun.IsLong ? [Previous.Commit, Version535.Commit] : [Previous.Commit];
 
     /// <summary>All whose data is kept, for a theory.</summary>
     public static TheoryData<string> All => With(".");

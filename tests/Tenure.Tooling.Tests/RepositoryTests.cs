@@ -125,6 +125,6 @@ public sealed partial class RepositoryTests
     [GeneratedRegex(@"[<>:""|?*\\]|[. ](/|$)|(^|/)(con|prn|aux|nul|com\d|lpt\d)([./]|$)", RegexOptions.IgnoreCase)]
     private static partial Regex RefusedByWindows();
 
-    [GeneratedRegex(@"^(all|cpu-bound|old-release \w+|(all )?(debian \S+ \S+|script \S+|release|packages|seconds \d+))$")]
+    [GeneratedRegex(@"^(all|cpu-bound|(all )?(debian \S+ \S+|script \S+|release|packages|seconds \d+))$")]
     private static partial Regex Need();
 }

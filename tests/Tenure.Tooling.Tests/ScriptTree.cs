@@ -67,7 +67,6 @@ internal sealed class ScriptTree : IDisposable
         Script("bin/shasum", $"[ \"$1 $2\" = '-a 256' ] && shift 2 && exec {Real("sha256sum")} \"$@\"");
         Script("bin/dotnet", Sdk);
         Recorder("tools/servers/install-packages.sh");
-        Recorder("tools/release/get-release.sh");
         Recorder("tools/release/build-previous.sh");
     }
 

@@ -13,7 +13,6 @@ public sealed class TestScriptTests : IDisposable
             all debian proxy proxy
             all script get-cache.sh
             all release
-            old-release 0ld
             """);
         _tree.Write("tests/Platform.Tests/needs.txt", "all\ndebian wine wine\n");
         _tree.Write("tests/Store.Tests/needs.txt", "debian strace strace\ncpu-bound\nseconds 9\n");
@@ -182,14 +181,6 @@ public sealed class TestScriptTests : IDisposable
     public async Task The_long_run_has_all_projects_or_the_named_ones(string arguments, string projects) =>
         (await _tree.RunAsync("test", arguments.Split(' '))).Lines[^1]
             .ShouldStartWith($"runs tests/long.runsettings {projects} with");
-
-    [Fact]
-    public async Task The_long_run_also_builds_earlier_releases()
-    {
-        await _tree.RunAsync("test", "long", "Cache");
-
-        Installations.ShouldContain("get-release.sh 0ld artifacts/releases");
-    }
 
     [Theory]
     [InlineData("long", "")]

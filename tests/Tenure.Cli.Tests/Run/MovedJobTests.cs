@@ -17,11 +17,10 @@ public sealed class MovedJobTests : IDisposable
 
     public void Dispose() => _job.Dispose();
 
-    [SkippableTheory]
-    [MemberData(nameof(Released.PreviousAnd535), MemberType = typeof(Released))]
-    public async Task A_job_moves_into_a_set_and_back_and_no_tick_starts_twice(string commit)
+    [SkippableFact]
+    public async Task A_job_moves_into_a_set_and_back_and_no_tick_starts_twice()
     {
-        await using ChildProcess old = StartReleased(commit);
+        await using ChildProcess old = StartReleased();
         await old.Output.WaitForLinesAsync(1);
         using IHost set = BuildSet();
         await set.StartAsync();
@@ -30,7 +29,7 @@ public sealed class MovedJobTests : IDisposable
         await old.WaitForExitAsync();
         await Eventually.IsTrueAsync("the set runs the job", _ => Task.FromResult(!_ticksOfSet.IsEmpty));
         (await _job.Job.GetStatusAsync())!.Runs.ShouldContain(run => _ticksOfSet.Contains(run.Tick.Time));
-        await using ChildProcess back = StartReleased(commit);
+        await using ChildProcess back = StartReleased();
         await set.StopAsync();
         await back.Output.WaitForLinesAsync(1);
 
@@ -52,10 +51,10 @@ public sealed class MovedJobTests : IDisposable
         return builder.Build();
     }
 
-    private ChildProcess StartReleased(string commit) => ChildProcess.Start(
+    private ChildProcess StartReleased() => ChildProcess.Start(
         "dotnet",
         [
-            new Released(commit).Command, "run", "report", "--directory", _job.Folder["elections"],
+            Released.Previous.Command, "run", "report", "--directory", _job.Folder["elections"],
             "--schedule", Expression, "--", "sh", "-c", "echo $TENURE_TICK",
         ]);
 }

@@ -11,34 +11,20 @@ public sealed class RenamedJobTests : IDisposable
 
     public void Dispose() => _job.Dispose();
 
-    [SkippableTheory]
-    [MemberData(nameof(Released.PreviousAnd535), MemberType = typeof(Released))]
-    public async Task A_rename_is_rolled_out_and_back_and_no_tick_starts_twice(string commit)
+    [SkippableFact]
+    public async Task A_rename_is_rolled_out_and_back_and_no_tick_starts_twice()
     {
-        await using ChildProcess old = StartReleased(commit, "report");
+        await using ChildProcess old = StartReleased("report");
         await old.Output.WaitForLinesAsync(1);
         await using ChildProcess renamed = TenureCommand.Start(Arguments("sales", "--former-name", "report"));
         await SaysAsync(renamed, "was renamed, and keeps the election 'report'");
         await ReplaceAsync(old, renamed);
-        await using ChildProcess back = StartReleased(commit, "report");
+        await using ChildProcess back = StartReleased("report");
         await ReplaceAsync(renamed, back);
 
         string[] ticks = [.. old.Output.Lines, .. renamed.Output.Lines, .. back.Output.Lines];
         ticks.ShouldBeUnique();
         ticks.ShouldAllBe(tick => tick.StartsWith("report ", StringComparison.Ordinal));
-    }
-
-    [SkippableFact]
-    [Trait("Category", "Long")]
-    public async Task Version_535_refuses_the_new_name()
-    {
-        await using ChildProcess renamed = TenureCommand.Start(Arguments("sales", "--former-name", "report"));
-        await renamed.Output.WaitForLinesAsync(1);
-
-        await using ChildProcess mistaken = StartReleased(Released.Version535.Commit, "sales");
-
-        await SaysAsync(mistaken, "upgrade Tenure");
-        mistaken.Output.Lines.ShouldBeEmpty();
     }
 
     private static async Task ReplaceAsync(ChildProcess leader, ChildProcess next)
@@ -48,8 +34,8 @@ public sealed class RenamedJobTests : IDisposable
         await next.Output.WaitForLinesAsync(1);
     }
 
-    private ChildProcess StartReleased(string commit, string name) =>
-        ChildProcess.Start("dotnet", [new Released(commit).Command, .. Arguments(name)]);
+    private ChildProcess StartReleased(string name) =>
+        ChildProcess.Start("dotnet", [Released.Previous.Command, .. Arguments(name)]);
 
     private string[] Arguments(string name, params string[] options) =>
     [

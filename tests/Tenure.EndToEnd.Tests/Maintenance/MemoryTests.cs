@@ -70,7 +70,7 @@ public sealed class MemoryTests
     public async Task Compaction_by_size_keeps_a_busy_cluster_below_its_quota()
     {
         await using TenureCluster cluster =
-            await StartAsync(members: 3, file: null, "--auto-compaction-retention", "1h", "--auto-compaction-by-size");
+            await StartAsync(members: 3, "--auto-compaction-retention", "1h", "--auto-compaction-by-size");
 
         await Task.WhenAll(Enumerable.Range(0, 6).Select(writer => PutAsync(cluster.Members[writer % 3], $"{writer}", times: 20)));
 
@@ -81,10 +81,13 @@ public sealed class MemoryTests
     [Trait("Category", "Long")]
     public async Task An_upgraded_cluster_above_the_default_works_and_is_warned_until_it_follows_the_advice()
     {
-        await using TenureCluster cluster = await StartAsync(members: 1, Released.Version467.Command);
+        await using TenureCluster cluster = await StartAsync(members: 1, "--quota-backend-bytes", $"{8L << 30}");
         ClusterMember first = cluster.Members[0];
         await PutAsync(first, "a", times: 60);
-        cluster.File = TenureCommand.File;
+
+        // The directory of an early release lacks this file.
+        File.Delete(Path.Combine(first.DataFolder, "default-quota"));
+        cluster.Flags = [];
 
         for (int start = 0; start < 2; start++)
         {
@@ -106,16 +109,16 @@ public sealed class MemoryTests
 
     [SkippableFact]
     [Trait("Category", "Long")]
-    public async Task A_log_of_version_467_that_is_larger_than_the_memory_is_recovered()
+    public async Task A_log_that_is_larger_than_the_memory_is_recovered()
     {
-        await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(InMemory: true), Released.Version467.Command);
+        await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(InMemory: true));
         for (int round = 0; round < 10; round++)
         {
             await PutAsync(cluster.Members[0], "a", times: 20);
             await CompactAsync(cluster);
         }
 
-        (cluster.File, cluster.MaxHeapBytes) = (TenureCommand.File, 128 << 20);
+        cluster.MaxHeapBytes = 128 << 20;
         await RestartAsync(cluster);
 
         (await StatusAsync(cluster.Members[0])).Header.Revision.ShouldBe(201);
@@ -124,7 +127,7 @@ public sealed class MemoryTests
     [SkippableFact]
     public async Task A_quota_that_cannot_fit_gets_a_warning_and_the_alarm_comes_before_the_memory_ends()
     {
-        await using TenureCluster cluster = await StartAsync(members: 1, file: null, "--quota-backend-bytes", $"{8L << 30}");
+        await using TenureCluster cluster = await StartAsync(members: 1, "--quota-backend-bytes", $"{8L << 30}");
         ClusterMember member = cluster.Members[0];
         await member.Process.Errors.WaitForAsync(
             line => line.Contains("Give it more memory, or remove --quota-backend-bytes"), "the warning");
@@ -195,7 +198,7 @@ public sealed class MemoryTests
     [SkippableFact]
     public async Task A_follower_installs_a_snapshot_that_does_not_fit_beside_its_store()
     {
-        await using TenureCluster cluster = await StartAsync(members: 3, file: null, "--quota-backend-bytes", "-1");
+        await using TenureCluster cluster = await StartAsync(members: 3, "--quota-backend-bytes", "-1");
         ClusterMember leader = await cluster.LeaderAsync(), follower = cluster.Members.First(member => member != leader);
         await PutAsync(follower, "old", times: 100);
         await follower.KillAsync();
@@ -255,8 +258,8 @@ public sealed class MemoryTests
         return output.ErrorLines.ShouldHaveSingleItem();
     }
 
-    private static Task<TenureCluster> StartAsync(int members, string? file = null, params string[] flags) =>
-        TenureCluster.StartAsync(new ClusterOptions(members, ElectionMs: 2000, InMemory: true, MaxHeapBytes: Heap), file, flags);
+    private static Task<TenureCluster> StartAsync(int members, params string[] flags) =>
+        TenureCluster.StartAsync(new ClusterOptions(members, ElectionMs: 2000, InMemory: true, MaxHeapBytes: Heap), file: null, flags);
 
     private static async Task RestartAsync(TenureCluster cluster)
     {

@@ -161,12 +161,10 @@ public abstract class RunSuite
 
     [SkippableFact]
     [Trait("Category", "Long")]
-    public async Task A_name_of_version_535_changes_its_kind()
+    public async Task A_name_of_the_previous_release_changes_its_kind()
     {
         string[] place = await PlaceAsync();
-        await Task.WhenAll(
-            KindChanges.FromLeaderToGroupAndBackAsync(Released.Version535, place),
-            KindChanges.FromGroupToJobAndBackAsync(Released.Version535, place));
+        await Task.WhenAll(KindChanges.FromLeaderToGroupAndBackAsync(place), KindChanges.FromGroupToJobAndBackAsync(place));
     }
 
     /// <summary>The options that say where, of a service that serves; skips the test where there is none.</summary>

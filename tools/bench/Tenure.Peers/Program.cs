@@ -67,12 +67,11 @@ async Task CompareElectionsAsync(Servers servers, CancellationToken cancellation
 
 async Task CompareJobsAsync(Servers servers, JobSettings flags, CancellationToken cancellationToken)
 {
-    using ReleasedProgram? release = flags.Release is null ? null : new(flags.Release);
     JobServer server = await servers.StartForJobsAsync(flags, cancellationToken);
     foreach (string part in flags.Parts)
     {
         Console.Error.WriteLine($"Measuring {part}.");
-        using JobComparison comparison = new(server, flags, release, cancellationToken);
+        using JobComparison comparison = new(server, flags, cancellationToken);
         Console.WriteLine(await JobComparison.Parts[part](comparison, flags.Size));
     }
 }
@@ -90,11 +89,10 @@ async Task ComparePartitionsAsync(PartitionSettings flags, CancellationToken can
 
 async Task CompareTenantsAsync(TenantSettings flags, CancellationToken cancellationToken)
 {
-    using ReleasedProgram? release = flags.Release is null ? null : new(flags.Release);
     foreach (string part in flags.Parts)
     {
         Console.Error.WriteLine($"Measuring {part}.");
-        using TenantComparison comparison = new(flags, release, cancellationToken);
+        using TenantComparison comparison = new(flags, cancellationToken);
         Console.WriteLine(await TenantComparison.Parts[part](comparison));
         Console.WriteLine(await comparison.CheckAsync());
     }

@@ -7,8 +7,7 @@ namespace Tenure.Peers.Jobs;
 /// Compares schedulers on one database server. Each part returns a Markdown table. Its rows run at the same time, so
 /// that they share the machine's conditions, unless each needs the whole machine. Ticks are whole seconds.
 /// </summary>
-internal sealed class JobComparison(
-    JobServer server, JobSettings settings, ReleasedProgram? release, CancellationToken cancellationToken) : IDisposable
+internal sealed class JobComparison(JobServer server, JobSettings settings, CancellationToken cancellationToken) : IDisposable
 {
     private const int TicksPerFault = 10;
 
@@ -208,7 +207,6 @@ internal sealed class JobComparison(
     private Task<string> BurstAsync(int jobs)
     {
         List<Scheduler> schedulers = [Set, new(Library.Quartz, true)];
-        if (release is not null) schedulers.Add(Set with { Release = release });
         if (settings.HasAll) schedulers.AddRange(Set with { IsUnfenced = true }, new(Library.Hangfire, true));
         return new BurstComparison(server, jobs, cancellationToken).RunAsync([.. schedulers.Where(TakesPart)], settings.Runs);
     }
@@ -266,8 +264,7 @@ internal sealed class JobComparison(
 
     private ReplicaGroup[] Add(IEnumerable<Scheduler> schedulers)
     {
-        ReplicaGroup[] groups = [.. schedulers.Where(TakesPart)
-            .Select(scheduler => new ReplicaGroup(server, scheduler, cancellationToken) { Beside = release })];
+        ReplicaGroup[] groups = [.. schedulers.Where(TakesPart).Select(scheduler => new ReplicaGroup(server, scheduler, cancellationToken))];
         _groups.AddRange(groups);
         return groups;
     }

@@ -5,7 +5,7 @@ namespace Tenure.Peers.Jobs;
 internal sealed record JobSettings(string[] Parts, int? Size = null)
 {
     public const string Usage = "jobs [effects [FAULTS] | delay [TICKS] | takeover [KILLS] | idle [JOBS] | many [COUNT] "
-        + "| burst [JOBS] [--runs N] [--all]] [--mariadb | --mysql MYSQLD | --pgbouncer] [--alone] [--release FOLDER]";
+        + "| burst [JOBS] [--runs N] [--all]] [--mariadb | --mysql MYSQLD | --pgbouncer] [--alone]";
 
     /// <summary>Whether to leave out the peers.</summary>
     public bool IsAlone { get; init; }
@@ -23,9 +23,6 @@ internal sealed record JobSettings(string[] Parts, int? Size = null)
     public bool UsesPooler { get; init; }
 
     public int Runs { get; init; } = 5;
-
-    /// <summary>The folder with the assemblies of a release. A burst gets a row for it. Elsewhere, every second replica runs it.</summary>
-    public string? Release { get; init; }
 
     /// <summary>Returns null if the arguments are not valid.</summary>
     public static JobSettings? Parse(string[] arguments)
@@ -46,7 +43,6 @@ internal sealed record JobSettings(string[] Parts, int? Size = null)
         ["--mariadb", .. var rest] => (this with { UsesMariaDb = true }).With(rest),
         ["--mysql", var program, .. var rest] => (this with { MySql = program }).With(rest),
         ["--pgbouncer", .. var rest] => (this with { UsesPooler = true }).With(rest),
-        ["--release", var folder, .. var rest] => (this with { Release = folder }).With(rest),
         ["--runs", var text, .. var rest] when Positive(text) is { } runs => (this with { Runs = runs }).With(rest),
         _ => null,
     };

@@ -21,9 +21,6 @@ internal sealed class ReplicaGroup(JobServer server, Scheduler scheduler, Cancel
 
     public SupervisedReplica First => _replicas[0];
 
-    /// <summary>The version that every second replica runs.</summary>
-    public ReleasedProgram? Beside { get; init; }
-
     public TimeSpan ProcessorTime => TimeSpan.FromTicks(_replicas.Sum(replica => replica.Process.TotalProcessorTime.Ticks));
 
     /// <summary>The replicas start one after the other, because the first creates the tables.</summary>
@@ -97,8 +94,7 @@ internal sealed class ReplicaGroup(JobServer server, Scheduler scheduler, Cancel
     {
         string pooled = $"{server.ForReplicas};Database={_database};Maximum Pool Size={_workload.PoolSize}";
         ReplicaSettings settings = new(scheduler, pooled, server.IsMySql, _workload, IsFirst: _replicas.Count == 0);
-        ReleasedProgram? version = scheduler.Release ?? (_replicas.Count % 2 == 1 ? Beside : null);
-        string assembly = version?.Assembly ?? typeof(Replica).Assembly.Location;
+        string assembly = typeof(Replica).Assembly.Location;
         _replicas.Add(new SupervisedReplica(settings, assembly, cancellationToken) { DeploymentDue = first => _ = DeployAsync(first) });
         return _replicas[^1].StartAsync();
     }

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace Tenure.Peers.Jobs;
 
 internal enum Library
@@ -22,15 +20,10 @@ internal sealed record Scheduler(Library Library, bool IsTuned)
     /// <summary>Whether a set runs the peers' job, which has a plain transaction.</summary>
     public bool IsUnfenced { get; init; }
 
-    /// <summary>The version that all replicas run; null for the present one.</summary>
-    [JsonIgnore]
-    public ReleasedProgram? Release { get; init; }
-
     public bool IsTenure => Library is Library.Tenure or Library.RunOnSchedule;
 
     private string Name => Library switch
     {
-        _ when Release is not null => $"Tenure {Release.Name}",
         _ when HasSource => "Tenure's `AddForEach`",
         _ when IsUnfenced => "Tenure without a fence",
         Library.Quartz => "Quartz.NET",

@@ -29,9 +29,6 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
     /// <summary>If set, this is a group of names, and each of <see cref="Partitions"/> is a tenant.</summary>
     public TenantWorkload? Tenants { get; init; }
 
-    /// <summary>If set, the members run this release.</summary>
-    public ReleasedProgram? Release { get; init; }
-
     public OwnerHistory History { get; } = new(partitions);
 
     public GroupServers Servers { get; } = new(platform, cancellationToken);
@@ -72,7 +69,6 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
     public override string ToString() => platform switch
     {
         Platform.Serve => "Tenure on three `tenure serve`",
-        Platform.Postgres when Release is not null => $"Tenure {Release.Name} on PostgreSQL",
         Platform.Postgres => "Tenure on PostgreSQL",
         _ => "Akka.NET",
     };
@@ -221,7 +217,7 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
 
     private HostProcess StartProcess()
     {
-        _processes.Add(new HostProcess(Release?.Assembly ?? typeof(MemberHost).Assembly.Location, _host, History));
+        _processes.Add(new HostProcess(typeof(MemberHost).Assembly.Location, _host, History));
         return _processes[^1];
     }
 

@@ -3,9 +3,8 @@ using static Tenure.Peers.Markdown;
 
 namespace Tenure.Peers.Tenants;
 
-/// <summary>Measures groups of tenants on PostgreSQL, also with a release. Each part returns a Markdown table.</summary>
-internal sealed class TenantComparison(
-    TenantSettings settings, ReleasedProgram? release, CancellationToken cancellationToken) : IDisposable
+/// <summary>Measures groups of tenants on PostgreSQL. Each part returns a Markdown table.</summary>
+internal sealed class TenantComparison(TenantSettings settings, CancellationToken cancellationToken) : IDisposable
 {
     private const int DefaultSettleSeconds = 30;
     private const int ShortSettleSeconds = 3;
@@ -131,21 +130,12 @@ internal sealed class TenantComparison(
             rows);
     }
 
-    /// <summary>Starts a group for each version, one after the other, so that they do not compete for the CPU.</summary>
     private async Task StartAsync(int tenants, int members, TenantWorkload workload, int settle = ShortSettleSeconds)
     {
-        ReleasedProgram?[] versions = release is null ? [null] : [null, release];
-        foreach (ReleasedProgram? version in versions)
-        {
-            MeasuredGroup group = new(Platform.Postgres, tenants, new(Parts: [], Settle: settle), cancellationToken)
-            {
-                Tenants = workload,
-                Release = version,
-            };
-            _groups.Add(group);
-            await group.StartAsync(members);
-            Console.Error.WriteLine($"{group} runs {tenants:N0} tenants.");
-        }
+        MeasuredGroup group = new(Platform.Postgres, tenants, new(Parts: [], Settle: settle), cancellationToken) { Tenants = workload };
+        _groups.Add(group);
+        await group.StartAsync(members);
+        Console.Error.WriteLine($"{group} runs {tenants:N0} tenants.");
     }
 
     private Task JoinVictimsAsync() => Task.WhenAll(_groups.Select(group => group.JoinVictimAsync()));

@@ -13,10 +13,7 @@ namespace Tenure.Peers.Tenants;
 /// <param name="Hold">How long each work's first transaction takes. Without it, the work writes nothing.</param>
 internal sealed record TenantWorkload(TimeSpan? Hold = null);
 
-/// <summary>
-/// A web service whose tenants are named 0, 1, 2 and so on, or its gateway. It also runs with the assemblies of
-/// release 10949f9, so it may use only that API.
-/// </summary>
+/// <summary>A web service whose tenants are named 0, 1, 2 and so on, or its gateway.</summary>
 internal sealed class TenantMember : IMember
 {
     public const int Gateway = -1;

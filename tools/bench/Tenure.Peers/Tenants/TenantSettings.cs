@@ -4,13 +4,12 @@ namespace Tenure.Peers.Tenants;
 /// <param name="Requests">How many requests all deployments together get at least.</param>
 /// <param name="Idle">For how many seconds an idle group is measured.</param>
 /// <param name="Hold">For how many milliseconds a starting work holds a connection.</param>
-/// <param name="Release">The folder with the assemblies of a release to compare with.</param>
 internal sealed record TenantSettings(
     string[] Parts, int Tenants = 2000, int Members = 5, int Trials = 3, int Deployments = 20, int Requests = 100_000,
-    int Idle = 20, int Hold = 50, string? Release = null)
+    int Idle = 20, int Hold = 50)
 {
     public const string Usage = "tenants [deploy] [stuck] [leave] [idle] [start] [--tenants N] [--members N] "
-        + "[--trials N] [--deployments N] [--requests N] [--idle SECONDS] [--hold MILLISECONDS] [--release FOLDER]";
+        + "[--trials N] [--deployments N] [--requests N] [--idle SECONDS] [--hold MILLISECONDS]";
 
     /// <summary>With fewer tenants for each member, their hashes could leave a member without its share.</summary>
     public const int MinShare = 20;
@@ -27,7 +26,6 @@ internal sealed record TenantSettings(
 
     private TenantSettings? With(string[] flag)
     {
-        if (flag is ["--release", var folder]) return this with { Release = folder };
         if (flag is not [var name, var text] || !int.TryParse(text, out int number) || number <= 0) return null;
         return name switch
         {
