@@ -19,7 +19,7 @@ public sealed class JobLogTests
         "Job 'leader-report': a request for its record failed, and will be retried: etcdserver: leader changed, lost leadership",
         "Job set 'shop': a request for its catalog failed, and will be retried: etcdserver: leader changed, lost leadership",
         "Job 'leader-report': had to skip 2 ticks from 2027-01-28T02:30:00Z to 2027-01-29T02:30:00Z: record lost",
-        "Job 'leader-report': the store has lost its record; the job stays paused",
+        "Job 'leader-report': the backend has lost its record; the job stays paused",
         "Job 'leader-report' was renamed, and keeps the election 'leader'",
         "Job 'leader-report': resigning, because the leadership of 'leader' has ended",
     ];

@@ -152,11 +152,9 @@ public sealed class ReplicaCauseTests
         Of("a", (1, Leads("a", 1)), (20, TimedOut), (25, Expired), (29, Leads("a", 2))),
         Of("b", (2, Waits("b", "a", 1)), (30, Waits("b", "a", 2)))).Causes().ShouldBe(["a: unknown"]);
 
-    [Theory]
-    [InlineData("backend")]
-    [InlineData("store")]
-    public void A_backend_that_lost_its_data_is_blamed_on_nobody(string word) => Explained.Logs(Of(
-        "a", (1, Leads("a", 1)), (20, $"Election 'outbox': the {word} has lost the write of token 1 to 'outbox'."), (20, Loses("Removed"))))
+    [Fact]
+    public void A_backend_that_lost_its_data_is_blamed_on_nobody() => Explained.Logs(Of(
+        "a", (1, Leads("a", 1)), (20, "Election 'outbox': the backend has lost the write of token 1 to 'outbox'."), (20, Loses("Removed"))))
         .Sentences().ShouldNotContain("somebody");
 
     [Theory]

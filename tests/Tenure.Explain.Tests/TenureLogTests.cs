@@ -79,7 +79,7 @@ public sealed class TenureLogTests
     {
         Explanation explanation = Explained.Logs(("b.log", """
             tenure: waiting: 'a' leads 'billing' with token 4
-            tenure: Election 'billing': the store of 'tenure:billing' can lose writes: Redis has no append-only file
+            tenure: Election 'billing': the backend of 'tenure:billing' can lose writes: Redis has no append-only file
             tenure: Job 'billing': this candidate runs '@every 5s' in UTC; next tick: 2026-12-27T06:09:10Z
             """));
 

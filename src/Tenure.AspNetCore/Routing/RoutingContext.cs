@@ -56,10 +56,7 @@ internal sealed class RoutingContext
         return true;
     }
 
-    /// <summary>
-    /// Whether a request may be forwarded without a signature. The receiver cannot decide, if it is of an earlier version. It probably
-    /// has the same ports as this replica.
-    /// </summary>
+    /// <summary>Whether a request may be forwarded without a signature. The receiver probably has this replica's ports.</summary>
     public bool MayForwardUnsigned(string scheme)
     {
         if (IsGateway) return true;

@@ -33,13 +33,13 @@ internal static partial class RoutingLogMessages
 
     [LoggerMessage(442, LogLevel.Warning,
         "Election '{Election}': endpoints see the connection of the process that has forwarded a request, and not the client's. "
-        + "That happens with a gateway, beside version 0.1.878, and after event 441. If you check the client's address, let "
+        + "That happens with a gateway, and after event 441. If you check the client's address, let "
         + "UseForwardedHeaders trust that process")]
     public static partial void ClientHidden(this ILogger logger, string election);
 
     [LoggerMessage(443, LogLevel.Error,
         "Election '{Election}': a forwarded request gets 503, because it could gain the rights of another port. That happens "
-        + "with a gateway, beside version 0.1.878, and after event 441. Set the election's Address to the port with the fewest rights")]
+        + "with a gateway, and after event 441. Set the election's Address to the port with the fewest rights")]
     public static partial void PortIsAmbiguous(this ILogger logger, string election);
 
     [LoggerMessage(444, LogLevel.Warning,

@@ -26,10 +26,7 @@ internal readonly record struct WaitBudget(long Began, TimeSpan Total)
         IHeaderDictionary headers = context.Request.Headers;
         bool hasBudget = int.TryParse(headers[Header], NumberStyles.None, CultureInfo.InvariantCulture, out int left);
         headers.Remove(Header);
-        if (!headers.ContainsKey(mark.Header)) return new WaitBudget(Stopwatch.GetTimestamp(), timeout);
-
-        // An earlier version sends no budget and adds no margin. Its timeout is probably the same as ours.
-        TimeSpan total = hasBudget ? TimeSpan.FromMilliseconds(left) : timeout - Margin.AtMost(timeout / 2);
-        return new WaitBudget(Arrival.Of(context).Timestamp, total.AtMost(timeout));
+        if (!hasBudget || !headers.ContainsKey(mark.Header)) return new WaitBudget(Stopwatch.GetTimestamp(), timeout);
+        return new WaitBudget(Arrival.Of(context).Timestamp, TimeSpan.FromMilliseconds(left).AtMost(timeout));
     }
 }

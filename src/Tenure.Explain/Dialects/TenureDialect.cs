@@ -30,7 +30,7 @@ internal static partial class TenureDialect
         Event(19, Campaigned, "Election '{election}': '{name}' is campaigning", "name=candidate"),
         Event(2, Resigned, "Election '{election}': resigning the leadership with token {token}"),
         Event(16, Resigned, "Election '{election}': a preferred candidate waits; handing over the leadership with token {token}"),
-        Event(10, Resigned, "Election '{election}': the leader's work has {ended}; resigning the leadership with token {token}"),
+        Event(10, Resigned, "Election '{election}': the leader's work has finished; resigning the leadership with token {token}"),
         Event(9, Resigned, "Election '{election}': the leader's work threw an exception; resigning the leadership with token {token}",
             states: Threw),
         Event(262, Resigned, "Election '{election}': a group has started under this name, so the work of token {token} stops"),
@@ -48,14 +48,13 @@ internal static partial class TenureDialect
         Event(6, ReleaseFailed,
             "Election '{election}': could not release the lease, so others must wait until it expires: {error...}", "error=trouble"),
 
-        // Earlier releases call the backend a store.
-        Event(101, RecordLost, "Election '{election}': the {backend} has lost the write of token {token} to '"),
+        Event(101, RecordLost, "Election '{election}': the backend has lost the write of token {token} to '"),
         Event(313, RecordLost, "Election '{election}': its row in {table} was deleted, dropped or restored. This candidate has seen the "
             + "token {token}, and takes"),
-        Event(324, RecordLost, "Job '{election}': the {backend} has lost its record; the job "),
+        Event(324, RecordLost, "Job '{election}': the backend has lost its record; the job "),
         Event(85, Starved, "Election '{election}': the thread pool of this process is starved"),
         Event(25, PauseEnded,
-            "Election '{election}': this process {paused} for at least {duration} while it led with token {token}", "duration=pause"),
+            "Election '{election}': this process was paused for at least {duration} while it led with token {token}", "duration=pause"),
         Event(14, WriteRefused,
             "Election '{election}': the fence refused a write with token {token}; its highest is {highest}: ", "token=presented"),
         Event(26, WriteAccepted,
@@ -156,7 +155,7 @@ internal static partial class TenureDialect
         Event(1201, Started, "Recovered the state: term {term}", "term=term"),
     ];
 
-    /// <summary>What the command prints, the texts of exceptions, and the wording of earlier releases.</summary>
+    /// <summary>What the command prints, the texts of exceptions, and the wording of stored ledgers and incidents.</summary>
     private static readonly Phrase[] WithoutId =
     [
         new(Seen, "waiting: '{who}' leads '{election}' with token {token}"),
@@ -165,18 +164,15 @@ internal static partial class TenureDialect
         new(Named, "member {name} ({who}) serves clients at"),
         new(WriteRefused, "refused: the token {token} is lower than the highest so far, {highest} of"),
         new(WriteRefused, "refuses the token {scope}#{token}@{who}: it was replaced by the token {scope}#{highest}@{other}"),
-        new(WriteRefused, "Election '{election}': the fence refused a write: {refusal}"),
         new(WriteRefused, "Election '{election}': a write with token {token} was refused: "),
         new(Campaigned, "Election '{election}': '{name}' stands for election"),
         new(Seen, "This member is {role} in term {term}; the leader is {who}"),
-        new(Stopping, "This member was told to stop"),
-        new(Late, "This member stood still for {milliseconds} ms"),
         new(PeerRefused, "The connection to the leader {other} has closed, and its port refuses new ones"),
         .. Dialect.Routines(
             "Job '{job}': tick ", "Job set '{set}': ", "': before it resigns",
             "' was renamed, and keeps the election '", ". This is normal while a change is deployed",
             " jobs that cannot be read, such as '",
-            "': the backend of '{record}' can lose writes: ", "': the store of '{record}' can lose writes: ",
+            "': the backend of '{record}' can lose writes: ",
             "': cannot check for a group of this name", "': the work of token {token} is still running ",
             "' does not exist. Because of WaitIfMissing", " and works only among the processes of ",
             "so the work does not wait for a deposed leader", "': an operator has made the former leader resign",

@@ -27,7 +27,7 @@ internal enum IncidentKind : byte
     /// <summary>The machine's clock was set, or the machine was suspended.</summary>
     ClockJumped,
 
-    // The remaining kinds are only logged and counted. The dashboard of an older member could not read them.
+    // The remaining kinds are only logged and counted.
     DiskStalled,
 
     /// <summary>The leader hands over, because it cannot make progress.</summary>

@@ -59,7 +59,7 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
         if (state.Uncounted?.After == Uncounted?.After && state.Uncounted?.UpTo <= Uncounted?.UpTo)
             corrected = ScheduleChange.ListUncounted(Plan, corrected);
 
-        // Version 0.1.535 drops these fields, and would do so again at the end of its run.
+        // An old record lacks these fields. A write during a run would only conflict with its runner's.
         if (state.Last is not { Status: RunStatus.Running }) corrected = corrected with { Set = Plan.Set, Name = state.Name ?? Plan.Name };
         return corrected == state ? null : corrected;
     }

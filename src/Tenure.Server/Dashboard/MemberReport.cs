@@ -22,7 +22,6 @@ internal sealed record MemberReport(
     long LogBytes,
     IReadOnlyList<RoleEntry> Roles, IReadOnlyList<IncidentEntry> Troubles, DateTimeOffset? WatchedSince, IReadOnlyList<RefusedRow> Refused)
 {
-    /// <summary>Null in the report of an older version.</summary>
     public MemberHealth? Health { get; init; }
 
     public static MemberReport Of(ClusterNode node, StoreWatch store, SpaceQuota quota, DateTimeOffset now)

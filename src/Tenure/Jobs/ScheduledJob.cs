@@ -266,7 +266,7 @@ public sealed class ScheduledJob
         {
             if (plan is null) return stored is { IsRemoved: false } ? stored : throw NotFound();
             if (stored is null) return JobScheduler.Initial(plan, remembered: null, Now);
-            // Version 0.1.535 drops the set when it writes.
+            // An old record names no set.
             return stored.Set is null && plan.Set is not null ? stored with { Set = plan.Set } : stored;
         }
     }

@@ -45,10 +45,10 @@ public sealed class UnservedRequestTests : RoutedHosts
     [InlineData(null, null, 15)]
     [InlineData("7", "4000", 4)]
     [InlineData("7", "99000", 15)]
-    [InlineData("7", null, 13)]
-    [InlineData("7", "-1", 13)]
-    [InlineData("7", "99999999999999999999", 13)]
-    public void A_receiver_waits_for_less_time_than_a_sender_of_any_version(string? mark, string? left, int seconds)
+    [InlineData("7", null, 15)]
+    [InlineData("7", "-1", 15)]
+    [InlineData("7", "99999999999999999999", 15)]
+    public void A_valid_budget_of_a_sender_only_shortens_the_wait(string? mark, string? left, int seconds)
     {
         DefaultHttpContext context = new();
         context.Request.Headers[RouteMark.Group.Header] = mark;
@@ -56,20 +56,6 @@ public sealed class UnservedRequestTests : RoutedHosts
 
         WaitBudget.Take(context, RouteMark.Group, TimeSpan.FromSeconds(15)).Total.TotalSeconds.ShouldBe(seconds);
         context.Request.Headers.ShouldNotContainKey(WaitBudget.Header);
-    }
-
-    [Fact]
-    public async Task A_sender_outwaits_an_earlier_version_with_the_same_timeout()
-    {
-        await using WebApplication earlier = await WebHost.StartAsync(_ => { }, app => app.MapPost("/acme", async () =>
-        {
-            await Task.Delay(Short + TimeSpan.FromMilliseconds(50));
-            return Results.StatusCode(StatusCodes.Status503ServiceUnavailable);
-        }));
-        await PostAsync(earlier);
-        await StartOwnerAsync(new("owner") { Address = earlier.Address().AbsoluteUri });
-
-        (await PostAsync(await StartGatewayAsync())).Status.ShouldBe(HttpStatusCode.ServiceUnavailable);
     }
 
     /// <summary>The first connection is that of the link.</summary>

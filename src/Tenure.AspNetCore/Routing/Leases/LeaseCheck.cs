@@ -90,7 +90,7 @@ internal sealed class LeaseCheck(LeaseTracker lease, RoutingContext routing)
         }
         catch (LeaderElectionException exception) when (!exception.IsTransient && routing.IsGateway && lease.Last is null)
         {
-            // A gateway of an earlier version needed no permission for the seats. Any other cause also fails this read.
+            // A gateway may lack only the permission for the seats. Any other cause also fails this read.
             await new GroupDocument(routing.Election).ReadAsync(timeout);
             _forbidden = Stopwatch.StartNew();
             routing.Failures.For(routing.Election.Name).GroupPartlyObserved(

@@ -8,7 +8,7 @@ namespace Tenure.AspNetCore;
 /// <summary>The hash of a lease's last renewal, by which two processes find out whether they use the same store.</summary>
 /// <remarks>
 /// The sender requests a link with the header <c>Tenure-Lease: ELECTION</c>. If that is the receiver's election or seat, it reads
-/// the lease, and responds with <c>Tenure-Lease: STAMP</c>. An earlier version opens a link, which the sender closes at once.
+/// the lease, and responds with <c>Tenure-Lease: STAMP</c>.
 /// </remarks>
 internal static class LeaseStamp
 {

@@ -96,7 +96,7 @@ internal sealed class OutgoingLinks : IDisposable
             // A proxy cannot reach the receiver, so requests must wait for the next one.
             if (response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.GatewayTimeout) response.EnsureSuccessStatusCode();
 
-            // Any other response is from an earlier version. It gets its requests without protection.
+            // A proxy may respond to OPTIONS itself. Requests then go without protection.
             link.MaySend.TrySetResult(true);
             if (state != Link.Open) response.Dispose();
             using CancellationTokenSource closed = new();
@@ -149,9 +149,7 @@ internal sealed class OutgoingLinks : IDisposable
         if (!_disposed.Task.IsCompleted) _failures.For(reason).LinkFailed(receiver.Address, reason);
     }
 
-    /// <summary>
-    /// Sends the request that opens a link. It has a safe method, because an earlier version passes it to the application.
-    /// </summary>
+    /// <summary>Sends the request that opens a link.</summary>
     private async Task<HttpResponseMessage> OpenAsync(Receiver receiver, string? host, CancellationToken lifetime)
     {
         try

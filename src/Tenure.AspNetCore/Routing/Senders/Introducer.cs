@@ -63,7 +63,6 @@ internal sealed class Introducer(LeaderElection election, ReplicaKey key, Failur
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            // An earlier version keeps the link open, and a proxy may buffer that response.
             return null;
         }
     }

@@ -18,10 +18,7 @@ internal abstract record Introduction
     /// <summary>The sender signs each request, and knows the ports of the receiver's server.</summary>
     public sealed record Accepted(Ticket Ticket, ServerPort[] Ports) : Introduction;
 
-    /// <summary>
-    /// The receiver is of an earlier version, or is slow. Requests get an invalid signature, which the first ignores and
-    /// the second refuses.
-    /// </summary>
+    /// <summary>The receiver has not responded in time. Requests get an invalid signature, which it refuses.</summary>
     public sealed record Unconfirmed : Introduction;
 
     /// <summary>The sender is a gateway, or one of the two cannot use the record. The sender is then an ordinary proxy.</summary>
