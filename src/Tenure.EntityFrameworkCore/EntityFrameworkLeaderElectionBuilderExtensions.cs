@@ -68,7 +68,6 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
         where TContext : DbContext
     {
         UnregisteredContexts.Watch();
-        GuardRefusals.Watch();
         _ = host.GetRequiredService<FencedContexts>().Of(fence.Scope);
         return DbContextFence<TContext>.Create(host, fence, options);
     }

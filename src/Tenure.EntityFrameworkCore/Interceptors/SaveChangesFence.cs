@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
@@ -40,5 +41,11 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
         DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default) =>
         new(SavingChanges(eventData, result));
 
-    private static void OnFailed(object? context, SaveChangesFailedEventArgs _) => FailureCleanup.AfterRollback((DbContext?)context);
+    private static void OnFailed(object? context, SaveChangesFailedEventArgs failure)
+    {
+        FailureCleanup.AfterRollback((DbContext?)context);
+        // No interceptor of commands sees the error of a batch's later statement.
+        if (failure.Exception.InnerException is DbException error && Leadership.Current is { } leadership)
+            GuardRefusals.Report(leadership.Token, error);
+    }
 }

@@ -28,7 +28,6 @@ internal sealed class HostedApplication : IApplication
         services.AddKeyedSingleton(name, (host, _) => DefaultBackend.Choose(host, Checked(host)));
         services.AddKeyedSingleton(name, (host, _) => CreateCheck(host));
         StartupService.AddTo(services.AddSingleton(host => host.GetRequiredKeyedService<ApplicationCheck>(name)));
-        GuardRefusals.Watch();
     }
 
     public IServiceCollection Services { get; }

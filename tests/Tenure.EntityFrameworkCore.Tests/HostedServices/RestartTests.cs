@@ -65,16 +65,14 @@ public sealed class RestartTests
         await BecomesDegradedAsync(host, "the work failed with InvalidOperationException");
     }
 
-    [Theory]
-    [InlineData(false, "_hasStopped")]
-    [InlineData(true, "_hasStarted")]
-    public async Task A_singleton_whose_flag_stays_set_is_reported(bool guardsStart, string flag)
+    [Fact]
+    public async Task A_singleton_that_shows_no_sign_of_its_state_gets_a_warning()
     {
         await using TracedHost host = new();
 
-        await LeadTwiceAsync(host.Run<Flagged>(all => all.AddSingleton(new Flagged(host.Trace, guardsStart))));
+        await LeadTwiceAsync(host.Run<Flagged>(all => all.AddSingleton<Flagged>()));
 
-        await BecomesDegradedAsync(host, flag);
+        await Eventually.IsTrueAsync("it is logged", () => host.Warnings.Contains(550));
     }
 
     [Fact]
@@ -184,21 +182,15 @@ public sealed class RestartTests
         }
     }
 
-    private sealed class Flagged(ServiceTrace trace, bool guardsStart) : IHostedService
+    private sealed class Flagged(ServiceTrace trace) : IHostedService
     {
-        private bool _hasStarted;
         private bool _hasStopped;
 
-        public Task StartAsync(CancellationToken cancellationToken)
-        {
-            if (_hasStarted || _hasStopped) return Task.CompletedTask;
-            _hasStarted = guardsStart;
-            return trace.AddAsync("start");
-        }
+        public Task StartAsync(CancellationToken cancellationToken) => _hasStopped ? Task.CompletedTask : trace.AddAsync("start");
 
         public Task StopAsync(CancellationToken cancellationToken)
         {
-            _hasStopped = !guardsStart;
+            _hasStopped = true;
             return Task.CompletedTask;
         }
     }

@@ -9,6 +9,7 @@ public sealed class FailedWriteTests(SqliteDatabase database) : IClassFixture<Sq
     [Theory]
     [InlineData("deleted fence", "has no fence for the election")]
     [InlineData("guard", "Only the leader of")]
+    [InlineData("guard in a transaction", "Only the leader of")]
     [InlineData("strict", "has strict fencing")]
     [InlineData("nested transaction", "ExecuteFencedAsync: The connection is already in a transaction")]
     [InlineData("directory", "fence")]
@@ -18,12 +19,14 @@ public sealed class FailedWriteTests(SqliteDatabase database) : IClassFixture<Sq
         await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().WithStrictFencing()
             .Services.AddDbContext<Shop>(options => database.Configure(options)));
         await using Shop outside = database.Open();
+        string table = cause.Replace(' ', '_'), insert = $"INSERT INTO {table} VALUES (1)";
         using TempFolder folder = new(inMemory: true);
         FencedDirectory directory = await FencedDirectory.ProvisionAsync(folder.FullName, leader.Election);
         await outside.Database.GetDbConnection().ExecuteAsync(cause switch
         {
             "deleted fence" => "DELETE FROM tenure_fence",
-            "guard" => $"CREATE TABLE guarded (id); {new SqlFence(leader.Election).GuardScript(SqlDialect.Sqlite, "guarded")}",
+            "guard" or "guard in a transaction" =>
+                $"CREATE TABLE {table} (id); {new SqlFence("other").GuardScript(SqlDialect.Sqlite, table)}",
             _ => "SELECT 1",
         });
         foreach (string file in Directory.GetFiles(folder.FullName, "*", SearchOption.AllDirectories)) File.Delete(file);
@@ -31,7 +34,11 @@ public sealed class FailedWriteTests(SqliteDatabase database) : IClassFixture<Sq
         Exception? error = await Record.ExceptionAsync(() => leader.InWorkAsync(shop => cause switch
         {
             "deleted fence" => shop.AddOrderAsync("new"),
-            "guard" => outside.Database.GetDbConnection().ExecuteAsync("INSERT INTO guarded VALUES (1)"),
+            "guard" => shop.Database.ExecuteSqlRawAsync(insert),
+            "guard in a transaction" => new SqlFence(leader.Election).ExecuteAsync(
+                outside.Database.GetDbConnection(),
+                leader.Leadership.Token,
+                (connection, transaction, _) => connection.ExecuteAsync(insert, transaction: transaction)),
             "strict" => outside.AddOrderAsync("new"),
             "nested transaction" =>
                 shop.Database.ExecuteFencedAsync(token => shop.Database.ExecuteFencedAsync(shop.SaveChangesAsync, token)),

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Hosting;
 
 namespace Tenure;
@@ -9,7 +8,9 @@ namespace Tenure;
 /// </summary>
 internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServiceSource source)
 {
-    private readonly ConditionalWeakTable<IHostedService, ServiceFlags> _flags = [];
+    /// <summary>The service that has started last. Only a singleton comes again.</summary>
+    private readonly WeakReference _started = new(null);
+
     private ServiceActivity? _activity;
     private bool _hasWarned;
 
@@ -21,37 +22,21 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
         HostedServiceOrder order = new(hosted, source, scope.Leadership, lost);
         scope.Own(order);
         HostedServiceRun run = CreateRun(source.Get(scope));
-        ServiceFlags flags = _flags.GetValue(run.Service, service => new(service));
-        try
+        if (_started.Target != run.Service)
         {
-            if (!flags.WasStarted)
-            {
-                await StartNewAsync(run, flags, lost);
-            }
-            else if (await RestartAsync(run, flags, lost) is var evidence && evidence == IdleEvidence.Strong)
-            {
-                IHostedService replacement = HostedServiceSource.CreateReplacement(scope, run.Service) ?? throw Irreplaceable();
-                await ReplaceAsync(run, CreateRun(replacement), lost);
-            }
-            else if (flags.FindStuck() is { } flag)
-            {
-                // A flag's meaning is unknown, so the service may work, and is not replaced.
-                await ReportDuringAsync(
-                    $"{Name} may not have started again, because its field {flag} is as its first leadership left it. "
-                    + "Reset that field, or do not register the service as a singleton",
-                    () => run.WaitAsync(Timeout.InfiniteTimeSpan, lost));
-            }
-            else if (evidence == IdleEvidence.Weak)
-            {
-                await ReportEndAsync(run, isProblem: HasOwnLifecycle(run.Service), lost);
-            }
+            await StartNewAsync(run, lost);
+        }
+        else if (await RestartAsync(run, lost) is var evidence && evidence == IdleEvidence.Strong)
+        {
+            IHostedService replacement = HostedServiceSource.CreateReplacement(scope, run.Service) ?? throw Irreplaceable();
+            await ReplaceAsync(run, CreateRun(replacement), lost);
+        }
+        else if (evidence == IdleEvidence.Weak)
+        {
+            await ReportEndAsync(run, isProblem: HasOwnLifecycle(run.Service), lost);
+        }
 
-            await run.WaitAsync(Timeout.InfiniteTimeSpan, lost);
-        }
-        finally
-        {
-            if (flags.WasStarted) flags.OnStopping();
-        }
+        await run.WaitAsync(Timeout.InfiniteTimeSpan, lost);
 
         HostedServiceRun CreateRun(IHostedService service)
         {
@@ -66,10 +51,10 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
 
     private static bool IsInherited(Func<CancellationToken, Task> method) => method.Method.DeclaringType == typeof(BackgroundService);
 
-    private async Task StartNewAsync(HostedServiceRun run, ServiceFlags flags, CancellationToken lost)
+    private async Task StartNewAsync(HostedServiceRun run, CancellationToken lost)
     {
         await run.StartAsync(lost);
-        flags.OnStarted();
+        _started.Target = run.Service;
         if (_activity is null)
         {
             _activity = new(run.Service, lost);
@@ -89,11 +74,10 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
         else hosted.Logger.ServiceDidNotRestart(hosted.Name, problem);
     }
 
-    private async Task<IdleEvidence> RestartAsync(HostedServiceRun run, ServiceFlags flags, CancellationToken lost)
+    private async Task<IdleEvidence> RestartAsync(HostedServiceRun run, CancellationToken lost)
     {
         if (HasOwnLifecycle(run.Service) && !_hasWarned) hosted.WorkServices.Logger.SingletonRestarted(hosted.Name, Name);
         _hasWarned = true;
-        flags.OnRestarting();
         await run.StartAsync(lost);
         return await ObserveAsync(run, lost);
     }

@@ -79,6 +79,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         catch (Exception exception)
         {
             if (exception is FenceException ofFence) FailedWrites.Report(token, ofFence);
+            if (exception is DbException ofDatabase) GuardRefusals.Report(token, ofDatabase);
             // A refused transaction takes the marks, too.
             _isMarked |= exception is FenceRefusedException && !WillClose && On(connection) is null;
             commit?.Failure = exception;

@@ -44,7 +44,6 @@ public static class SqlLeaderElectionBuilderExtensions
         builder.Services.AddSingleton(_ => fence.Value.Dumps);
         builder.Services.TryAddTransient(Resolve);
         builder.OnConnectionFence();
-        GuardRefusals.Watch();
         if (options?.PerTenant == true) return builder.WithFence(_ => fence.Value.WithoutDatabase());
         return builder.WithFence(services => fence.Value.Over(dataSource(services) ?? throw new InvalidOperationException(
             $"Election '{name}': the function given to {nameof(WithSqlFence)} returned null.")));

@@ -3,23 +3,11 @@ using System.Text.RegularExpressions;
 
 namespace Tenure;
 
-/// <summary>Reports a guard that refuses the rightful leader, for example because Dapper writes outside the fenced transaction.</summary>
+/// <summary>Recognizes a guard's refusal, and reports one that hits the rightful leader.</summary>
 internal static partial class GuardRefusals
 {
     private const string CreatorFix = "If that user has created a guard, which runs as its creator, restore the user and its rights, "
         + "or create the guards again as another user: see docs/fences/guards.md.";
-
-    private static bool _isWatching;
-
-    /// <summary>Such a write passes none of Tenure's code, so only the runtime sees its exception before the work catches it.</summary>
-    public static void Watch()
-    {
-        if (Interlocked.Exchange(ref _isWatching, true)) return;
-        AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) =>
-        {
-            if (thrown.Exception is DbException error && Leadership.Current is { } leadership) Report(leadership.Token, error);
-        };
-    }
 
     public static bool IsRefusal(Exception error) => error is DbException && Refusal().IsMatch(error.Message);
 
