@@ -1,0 +1,174 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+
+namespace Tenure.Tests.Application;
+
+/// <summary>Schedules that come from the application's data. The clock starts at midnight.</summary>
+public sealed class EditedScheduleTests : IAsyncLifetime
+{
+    private readonly Shop _shop = new();
+    private readonly ConcurrentDictionary<string, Schedule> _ofTenants = [];
+    private volatile Schedule? _saved;
+    private volatile bool _isDown;
+
+    private ScheduledJob Report => _shop.Jobs.GetJob("report");
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _shop.DisposeAsync().AsTask();
+
+    [Fact]
+    public async Task A_job_follows_the_saved_schedule_and_has_its_own_without_one()
+    {
+        _saved = new("0 3 * * *", "Europe/Berlin");
+        await StartReportAsync();
+        await _shop.AdvanceAsync(hours: 24);
+
+        _saved = null;
+        await Report.RefreshAsync();
+        await _shop.AdvanceAsync(hours: 24);
+
+        _shop.Ticks.ShouldBe(["report 01:00", "report 02:00"]);
+    }
+
+    [Fact]
+    public async Task A_refresh_reaches_the_other_replicas()
+    {
+        await StartReportAsync();
+        await _shop.AdvanceAsync(hours: 0);
+        ScheduledJob onFirst = Report;
+        await StartReportAsync();
+        await _shop.AdvanceAsync(hours: 0);
+
+        _saved = new("wrong");
+        await Should.ThrowAsync<FormatException>(() => onFirst.RefreshAsync());
+
+        await Eventually.IsTrueAsync(
+            "the second replica has read it", async _ => await _shop.HealthAsync() is { Status: HealthStatus.Degraded });
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_rejected_schedule_is_reported_and_the_last_valid_one_stays(bool restarts)
+    {
+        _saved = new("0 3 * * *", "Europe/Berlin");
+        IHost first = await StartReportAsync();
+        await _shop.AdvanceAsync(hours: 0);
+
+        _saved = new("0 25 * * *");
+        (await Should.ThrowAsync<FormatException>(() => _shop.Jobs.RefreshAsync())).Message.ShouldContain("'0 25 * * *'");
+        if (restarts)
+        {
+            await first.StopAsync();
+            await StartReportAsync();
+        }
+
+        await _shop.AdvanceAsync(hours: 24);
+
+        _shop.Ticks.ShouldBe(["report 02:00"]);
+        await Should.ThrowAsync<FormatException>(() => Report.RefreshAsync());
+        HealthReportEntry health = await _shop.HealthAsync();
+        health.Status.ShouldBe(HealthStatus.Degraded);
+        health.Description.ShouldNotBeNull().ShouldContain("keeps its last valid schedule, because '0 25 * * *'");
+
+        _saved = new("0 4 * * *");
+        await Report.RefreshAsync();
+        await _shop.AdvanceAsync(hours: 0);
+        (await _shop.HealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_job_whose_first_schedule_is_rejected_has_the_declared_one()
+    {
+        _saved = new("@daily", "Berlin");
+        await StartReportAsync();
+
+        await _shop.AdvanceAsync(hours: 23);
+
+        _shop.Ticks.ShouldBe(["report 01:00"]);
+    }
+
+    [Fact]
+    public async Task A_replica_that_cannot_read_the_schedule_does_not_store_the_declared_one()
+    {
+        _saved = new("0 3 * * *");
+        IHost first = await StartReportAsync();
+        await _shop.AdvanceAsync(hours: 0);
+        await first.StopAsync();
+
+        _isDown = true;
+        await StartReportAsync();
+        await Should.ThrowAsync<InvalidOperationException>(() => Report.RefreshAsync());
+
+        (await _shop.HealthAsync()).Description.ShouldNotBeNull().ShouldContain("the source of 'report' failed with IOException");
+        (await Report.GetStatusAsync())!.Expression.ShouldBe("0 3 * * *");
+        (await Should.ThrowAsync<LeaderElectionException>(() => Report.RemoveAsync())).Message.ShouldContain("has registered it");
+    }
+
+    [Fact]
+    public async Task A_tenant_has_its_own_schedule_or_else_the_common_one()
+    {
+        _saved = new("0 2 * * *");
+        _ofTenants["acme"] = new("0 9 * * *", "Asia/Tokyo");
+        _ofTenants["no tenant"] = new("@hourly");
+        await StartStatementsAsync(tenure => tenure.UseSchedule<Shop>("statement", ReadAsync));
+
+        await _shop.AdvanceAsync(hours: 24);
+
+        _shop.Ticks.ShouldBe(["statement:acme 00:00", "statement:other 02:00"]);
+    }
+
+    [Fact]
+    public async Task One_tenant_s_rejected_schedule_fails_no_refresh_of_another()
+    {
+        _ofTenants["acme"] = new("0 5 * * *");
+        await StartStatementsAsync();
+        await _shop.AdvanceAsync(hours: 0);
+        _ofTenants["acme"] = new("at five");
+        _ofTenants["other"] = new("0 6 * * *");
+
+        await _shop.Jobs.GetJob("statement", "other").RefreshAsync();
+        await _shop.Jobs.RefreshAsync();
+        await Should.ThrowAsync<FormatException>(() => _shop.Jobs.GetJob("statement", "acme").RefreshAsync());
+        await _shop.AdvanceAsync(hours: 23);
+
+        _shop.Ticks.ShouldBe(["statement:acme 05:00", "statement:other 06:00"]);
+    }
+
+    [Fact]
+    public async Task The_configuration_gives_a_schedule_to_a_tenant_job_without_one()
+    {
+        IConfiguration jobs = new ConfigurationBuilder().AddInMemoryCollection([new("statement", "0 7 * * *")]).Build();
+        await StartStatementsAsync(tenure => tenure.Configure(options => options.ConfigureJobs(jobs)));
+
+        await _shop.AdvanceAsync(hours: 8);
+
+        _shop.Ticks.ShouldBe(["statement:acme 07:00", "statement:other 07:00"]);
+    }
+
+    [Fact]
+    public async Task A_call_for_the_wrong_job_keeps_the_host_from_starting()
+    {
+        (await Should.ThrowAsync<Exception>(() => StartStatementsAsync(tenure => tenure.UseSchedule<Shop>("statment", ReadAsync))))
+            .Message.ShouldContain("UseSchedule names 'statment', which is no job");
+        (await Should.ThrowAsync<Exception>(() => _shop.StartAsync(tenure => tenure
+            .UseTenantSchedules<Shop>("report", (_, _) => Task.FromResult(new Dictionary<string, Schedule>()))
+            .AddJob<Shop>("report", "@daily", Shop.RecordAsync)))).Message.ShouldContain("has no tenants, so call UseSchedule");
+    }
+
+    private Task<Schedule?> ReadAsync(Shop shop, CancellationToken token) => _isDown ? throw new IOException() : Task.FromResult(_saved);
+
+    private Task<IHost> StartReportAsync() =>
+        _shop.StartAsync(tenure => tenure.UseSchedule<Shop>("report", ReadAsync).AddJob<Shop>("report", "0 1 * * *", Shop.RecordAsync));
+
+    private Task<IHost> StartStatementsAsync(Action<TenureBuilder>? add = null) => _shop.StartAsync(tenure =>
+    {
+        tenure.UseTenants<Shop>((_, _) => Task.FromResult<string[]>(["acme", "other"]))
+            .AddTenantJob<Shop>("statement", Schedule.Never, Shop.RecordAsync)
+            .UseTenantSchedules<Shop>("statement", (_, _) => Task.FromResult(_ofTenants.ToDictionary()));
+        add?.Invoke(tenure);
+    });
+}

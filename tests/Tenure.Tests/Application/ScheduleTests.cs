@@ -1,0 +1,45 @@
+namespace Tenure.Tests.Application;
+
+public sealed class ScheduleTests
+{
+    private static readonly DateTimeOffset Friday = DateTimeOffset.Parse("2027-03-26T12:00:00Z");
+
+    [Fact]
+    public void The_next_ticks_have_the_offset_of_their_time_zone() =>
+        new Schedule("0 9 * * *", " Europe/Berlin ").GetNextTicks(2, Friday).Select(tick => $"{tick:dd HH:mm zzz}")
+            .ShouldBe(["27 09:00 +01:00", "28 09:00 +02:00"]);
+
+    [Fact]
+    public void Ticks_count_from_now_and_a_schedule_without_any_lists_none()
+    {
+        DateTimeOffset before = DateTimeOffset.UtcNow;
+
+        new Schedule("@yearly", "").GetNextTicks(1).ShouldHaveSingleItem().ShouldBeInRange(before, before.AddDays(367));
+        new Schedule(Schedule.Never).GetNextTicks(5).ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("0 0/5 * ? * * *", "26 12:05")]
+    [InlineData("0 30 9 ? * MON *", "29 09:30")]
+    [InlineData("0 30 9 * * ? *; 0 0 13 * * ? *", "26 13:00")]
+    public void Every_year_of_Quartz_is_accepted(string expression, string next) =>
+        $"{new Schedule(expression).GetNextTicks(1, Friday)[0]:dd HH:mm}".ShouldBe(next);
+
+    [Theory]
+    [InlineData("61 * * * *", null, "is not a valid cron expression")]
+    [InlineData("", null, "must have 5 fields")]
+    [InlineData(null, null, "must have 5 fields")]
+    [InlineData("0 0 31 * *", null, "has no tick in short months")]
+    [InlineData("0 0 9 ? * 2 *", null, "where Sunday is 1")]
+    [InlineData("0 0 9 * * 2 *", null, "has 7 fields")]
+    [InlineData("0 0 9 * * ? 2030", null, "the year, is not supported")]
+    [InlineData("@daily", "Europe/Nowhere", "is not a time zone")]
+    public void An_invalid_schedule_has_one_sentence_and_no_ticks(string? expression, string? zone, string words)
+    {
+        Schedule schedule = new(expression!, zone);
+
+        schedule.IsValid(out string? problem).ShouldBeFalse();
+        problem.ShouldContain(words);
+        Should.Throw<FormatException>(() => schedule.GetNextTicks(1)).Message.ShouldBe(problem);
+    }
+}
