@@ -158,7 +158,6 @@ public sealed class HttpPageTests : IAsyncLifetime
             service.DefaultRequestHeaders.Authorization = new("Bearer", settings["Reports:Key"]);
             var response = await service.PutAsJsonAsync($"{settings["Reports:Url"]}/reports/2026-01-31", new { Total = 42 }, lost);
             response.EnsureSuccessStatusCode();
-            await Task.Delay(Timeout.Infinite, lost);   // work that returns runs again
         }
     }
 

@@ -11,7 +11,7 @@ public sealed partial class MetricsTests
     {
         await using TenureCluster cluster = await TenureCluster.StartAsync(flags: ["--quota-backend-bytes", "0"]);
         string metrics = await ScrapeAsync(cluster.Members[0]);
-        string[] pages = ["docs/server/monitoring.md", "docs/reference/server.md"];
+        string[] pages = ["deploy/prometheus/server-alerts.yaml", "docs/server/monitoring.md", "docs/reference/server.md"];
         string page = string.Concat(pages.Select(each => File.ReadAllText(Path.Combine(SourceTree.Root, each))));
         string[] named = [.. MetricInManual().Matches(MissingMetrics().Replace(page, "")).Select(match => match.Value).Distinct()];
 

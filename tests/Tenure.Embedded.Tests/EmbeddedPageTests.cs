@@ -51,7 +51,6 @@ public sealed class EmbeddedPageTests
             builder.Services.AddLeaderElection("work")
                 .UseEmbedded(builder.Configuration.GetSection("Embedded"))
                 .RunWhileLeader<Report>();
-            builder.Services.AddHealthChecks().AddLeaderElection("work");
             return builder.Build();
         }
     }
@@ -60,10 +59,10 @@ public sealed class EmbeddedPageTests
     [SuppressMessage("Performance", "CA1873", Justification = "The example logs as most applications do.")]
     internal sealed class Report(ILogger<Report> logger) : ILeaderWork
     {
-        public async Task RunAsync(Leadership leadership, CancellationToken lost)
+        public Task RunAsync(Leadership leadership, CancellationToken lost)
         {
             logger.LogInformation("Leading with token {Token}", leadership.Token.Number);
-            await Task.Delay(Timeout.Infinite, lost);   // your work, until this replica no longer leads
+            return Task.CompletedTask;   // your work, which must stop when lost is cancelled
         }
     }
 }

@@ -36,10 +36,10 @@ public sealed class KubernetesPageTests
     [SuppressMessage("Performance", "CA1873", Justification = "The example logs as most applications do.")]
     internal sealed class Report(ILogger<Report> logger) : ILeaderWork
     {
-        public async Task RunAsync(Leadership leadership, CancellationToken lost)
+        public Task RunAsync(Leadership leadership, CancellationToken lost)
         {
             logger.LogInformation("Leading with token {Token}", leadership.Token.Number);
-            await Task.Delay(Timeout.Infinite, lost);   // your work, until this pod no longer leads
+            return Task.CompletedTask;   // your work, which must stop when lost is cancelled
         }
     }
 }

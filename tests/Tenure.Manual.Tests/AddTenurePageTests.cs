@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs each member of <c>AddTenure</c> on SQLite, with the examples of the README and docs/reference/add-tenure.md.</summary>
+/// <summary>Runs each member of <c>AddTenure</c> on SQLite, with the example of the README.</summary>
 public sealed class AddTenurePageTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -26,11 +26,8 @@ public sealed class AddTenurePageTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [InlineData("docs/reference/add-tenure.md")]
-    [InlineData("README.md")]
-    public void The_examples_are_the_code_of_tests(string page) => new ManualPage(page).ShouldHaveItsCodeIn(
-        "tests/Tenure.Manual.Tests/AddTenurePageTests.cs", "tests/Tenure.Manual.Tests/LibraryPageTests.cs");
+    [Fact]
+    public void The_example_is_the_code_of_this_test() => new ManualPage("README.md").ShouldHaveItsCodeInThisFile();
 
     [Fact]
     public async Task The_readme_runs_a_hosted_service_and_both_kinds_of_job()

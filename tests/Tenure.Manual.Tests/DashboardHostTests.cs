@@ -31,8 +31,9 @@ public sealed class DashboardHostTests
 
     private static IHost Build(string environment) => new HostBuilder()
         .ConfigureWebHost(web => web.UseTestServer().UseEnvironment(environment)
-            .ConfigureServices(services =>
-                services.AddRouting().AddJobs("shop").UseInMemory().Add("report", Schedule.Never, (_, _, _, _) => Task.CompletedTask))
+            .ConfigureServices(services => services.AddRouting().AddTenure("shop")
+                .WithoutDatabase(election => election.UseInMemory())
+                .AddJob<IServiceProvider>("report", "@never", (_, _) => Task.CompletedTask))
             .Configure(app => app.UseRouting().UseEndpoints(endpoints => endpoints.MapTenure())))
         .Build();
 }

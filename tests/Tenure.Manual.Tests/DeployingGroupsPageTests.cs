@@ -23,9 +23,7 @@ public sealed class DeployingGroupsPageTests
             (_, _) => tenants.Task,
             (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost),
             group => group.SettleTime = TimeSpan.Zero);
-        builder.Services.AddHealthChecks()
-            .AddLeaderElection("outbox")
-            .AddGroupReadiness("outbox", tags: ["ready"]);
+        builder.Services.AddHealthChecks().AddGroupReadiness("outbox", tags: ["ready"]);
         builder.Services.Configure<GroupOptions>("outbox", group => group.JoinDrained = true);
         builder.Services.AddHostedService<WarmUp>();
         await using WebApplication app = builder.Build();

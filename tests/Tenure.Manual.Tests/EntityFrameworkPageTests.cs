@@ -17,7 +17,6 @@ public sealed class EntityFrameworkPageTests
         builder.Services.AddLeaderElection("outbox")
             .UsePostgres()
             .FenceDbContext<ShopContext>()
-            .WithStrictFencing()
             .RunWhileLeader<Relay>()
             .Configure(builder.Configuration.GetSection("Election"));
         using IHost host = builder.Build();

@@ -52,6 +52,20 @@ public sealed class FailedJobsPageTests : IDisposable
         await ShouldRunAgainAsync(app, "2025-12-31T00:00:00Z");
     }
 
+    [Fact]
+    public async Task The_commands_of_a_restore_work_with_the_variables_for_SQLite()
+    {
+        await using WebApplication app = await FailAsync(options => options.UseSqlite($"Data Source={_folder["shop.db"]}"));
+        ManualPage page = new("docs/library/restore.md");
+        Dictionary<string, string> variables =
+            new() { ["DATABASE"] = "Data Source=shop.db", ["BACKEND"] = "sqlite", ["ELECTIONS"] = "Data Source=shop.tenure.db" };
+
+        (await page.RunShellAsync(1, _folder.FullName, variables)).ShouldSucceed();
+        (await page.RunShellAsync(3, _folder.FullName, variables)).ShouldSucceed();
+
+        await ShouldRunAgainAsync(app, "2025-12-29T00:00:00Z");
+    }
+
     private static async Task<RunOutput?> OutputAsync(WebApplication app) =>
         (await app.Services.GetRequiredService<ScheduledJob>().GetHistoryAsync())
             .FirstOrDefault(run => run is { ErrorMessage: not null, Output.StackTrace: not null })?.Output;

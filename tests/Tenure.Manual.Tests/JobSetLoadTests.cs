@@ -1,3 +1,5 @@
+using System.Data.Common;
+using Dapper;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
@@ -22,11 +24,9 @@ public sealed class JobSetLoadTests
         await using PostgresServer server = await PostgresServer.StartAsync();
         await using NpgsqlDataSource database = NpgsqlDataSource.Create(server.ConnectionString);
         await server.AskAsync("CREATE TABLE effect (job text, replica text)");
-        await using (NpgsqlConnection connection = await database.OpenConnectionAsync())
-            await new SqlFence("shop").ProvisionAsync(connection);
-        using IHost a = await StartAsync("a", server, database);
-        using IHost b = await StartAsync("b", server, database);
-        using IHost c = await StartAsync("c", server, database);
+        using IHost a = await StartAsync("a", database);
+        using IHost b = await StartAsync("b", database);
+        using IHost c = await StartAsync("c", database);
 
         _clock.Advance(TimeSpan.FromSeconds(30));
         await Eventually.IsTrueAsync("all slots are in use", () => Volatile.Read(ref _started) == SlotsOfThreeReplicas);
@@ -38,29 +38,24 @@ public sealed class JobSetLoadTests
             .ShouldBe($"{Jobs} {Jobs} 3");
     }
 
-    private async Task<IHost> StartAsync(string id, PostgresServer server, NpgsqlDataSource database)
+    private async Task<IHost> StartAsync(string id, DbDataSource database)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        LeaderElectionBuilder jobs = builder.Services.AddSingleton<TimeProvider>(_clock).AddJobs("shop")
-            .Configure(options => options.CandidateId = id)
-            .Configure(options => options.LeaseDuration = Eventually.Deadline)
-            .UsePostgres(server.ConnectionString)
-            .WithSqlFence(_ => database);
-        for (int number = 0; number < Jobs; number++) jobs.Add($"tenant-{number}", "@daily", RunAsync);
+        TenureBuilder shop = builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton(database).AddTenure("shop")
+            .ConfigureElections(election => election
+                .Configure(options => options.CandidateId = id)
+                .Configure(options => options.LeaseDuration = Eventually.Deadline));
+        for (int number = 0; number < Jobs; number++) shop.AddAtomicJob<DbConnection>($"tenant-{number}", "@daily", RunAsync);
         IHost host = builder.Build();
         await host.StartAsync();
         await host.Services.AdvanceJobsAsync(TimeSpan.Zero, _clock.Advance);
         return host;
 
-        Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
-            services.GetRequiredService<SqlFence>().ExecuteOnceAsync(database, leadership.Token, tick, async (connection, _, token) =>
-            {
-                Interlocked.Increment(ref _started);
-                await _finish.Task.WaitAsync(token);
-                await using NpgsqlCommand insert = new("INSERT INTO effect VALUES ($1, $2)", (NpgsqlConnection)connection);
-                insert.Parameters.AddWithValue(tick.Job);
-                insert.Parameters.AddWithValue(id);
-                await insert.ExecuteNonQueryAsync(token);
-            }, lost);
+        async Task RunAsync(DbConnection connection, Tick tick, CancellationToken token)
+        {
+            Interlocked.Increment(ref _started);
+            await _finish.Task.WaitAsync(token);
+            await connection.ExecuteAsync("INSERT INTO effect VALUES (@Job, @id)", new { tick.Job, id });
+        }
     }
 }

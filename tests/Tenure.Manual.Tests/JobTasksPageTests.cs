@@ -46,6 +46,10 @@ public sealed class JobTasksPageTests : IDisposable
     public void The_examples_are_the_code_of_these_tests(string page) => new ManualPage(page).ShouldHaveItsCodeInThisFile();
 
     [Fact]
+    public void The_examples_of_the_reference_are_the_code_of_tests() => new ManualPage("docs/reference/jobs.md").ShouldHaveItsCodeIn(
+        "tests/Tenure.Manual.Tests/JobTasksPageTests.cs", "tests/Tenure.Manual.Tests/RestorePageTests.cs");
+
+    [Fact]
     public async Task Reminders_are_sent_once_and_on_weekdays_at_nine_in_Berlin()
     {
         AddReminders(_builder);
@@ -86,6 +90,27 @@ public sealed class JobTasksPageTests : IDisposable
 
         (await RunsAsync(app, "reminders")).ShouldHaveSingleItem().Tick.Time.Hour.ShouldBe(7);
         (await RunsAsync(app, "prices")).ShouldBeEmpty();
+    }
+
+    [SkippableFact]
+    public async Task The_command_removes_a_job_that_no_replica_has()
+    {
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseTestServer();
+        builder.Services.AddDbContext<ShopContext>(options => options.UseNpgsql(server.ConnectionString)).AddSingleton<IMailer>(_outside);
+        AddReminders(builder);
+        await using WebApplication app = builder.Build();
+        await app.StartAsync();
+        await Eventually.HasAsync("the job is stored", JobOf(app, "reminders").GetStatusAsync);
+        await app.StopAsync();
+
+        CommandOutput removal = await new ManualPage("docs/library/jobs.md").RunShellAsync(
+            0, _folder.FullName, new Dictionary<string, string> { ["DATABASE"] = server.ConnectionString });
+
+        removal.ShouldSucceed();
+        (await JobOf(app, "reminders").GetStatusAsync()).ShouldBeNull();
     }
 
     [Fact]

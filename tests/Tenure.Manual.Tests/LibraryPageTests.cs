@@ -45,7 +45,6 @@ public sealed class LibraryPageTests : IAsyncLifetime
             .UsePostgres(connectionString)
             .FenceDbContext<ShopContext>()
             .RunWhileLeader<OutboxRelay>();
-        builder.Services.AddHealthChecks().AddLeaderElection("outbox");
         await using WebApplication app = builder.Build();
         await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
         ShopContext shop = scope.ServiceProvider.GetRequiredService<ShopContext>();

@@ -18,13 +18,18 @@ public sealed class OperatingJobsPageTests
     {
         FakeTimeProvider clock = new();
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        LeaderElectionBuilder jobs = builder.Services.AddSingleton<TimeProvider>(clock).UseInMemoryElections().AddJobs("shop");
-        jobs.ConfigureDefaults(job =>
-        {
-            job.HistoryLength = 365;   // up to 1,000
-            job.KeepErrorMessages = true;
-        });
-        jobs.Add<Invoices>("invoices", "30 2 * * *", job => job.FormerName = "billing");
+        builder.Services.AddSingleton<TimeProvider>(clock).UseInMemoryElections().AddTenure("shop")
+            .WithoutDatabase(election => election.UseInMemory())
+            .Configure(options => options.ConfigureJobDefaults(job =>
+            {
+                job.HistoryLength = 365;
+                job.Attempts = 1;
+            }))
+            .AddJob<IServiceProvider>(
+                "invoices",
+                "30 2 * * *",
+                (_, tick, _) => tick.IsRerun ? Task.CompletedTask : throw new IOException("no prices"),
+                job => job.FormerName = "billing");
         using IHost app = builder.Build();
         await app.StartAsync();
         await app.Services.AdvanceJobsAsync(TimeSpan.FromDays(30), clock.Advance);
@@ -42,11 +47,5 @@ public sealed class OperatingJobsPageTests
         (runs[0].Tick.Id, runs[0].Result).ShouldBe(("billing/2000-01-30T02:30:00Z", RunResult.Succeeded));
         runs.Count(run => run.ErrorMessage == "no prices").ShouldBe(30);
         (await shop.ListJobsAsync()).ShouldHaveSingleItem().Name.ShouldBe("invoices");
-    }
-
-    internal sealed class Invoices : IScheduledWork
-    {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            tick.IsRerun ? Task.CompletedTask : throw new IOException("no prices");
     }
 }

@@ -26,7 +26,6 @@ public sealed class PartitionsPageTests
             .UsePostgres(connectionString)
             .FenceDbContext<ShopContext>()
             .RunForEachName<TenantRelay, Tenants>();
-        builder.Services.AddHealthChecks().AddLeaderElection("outbox");
         await using WebApplication app = builder.Build();
         RouteGroupBuilder admin = app.MapGroup("/admin/outbox");   // add RequireAuthorization
         admin.MapGet("/owner/{tenant}", async (string tenant, PartitionGroup group) =>
@@ -35,7 +34,8 @@ public sealed class PartitionsPageTests
         await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
         ShopContext db = scope.ServiceProvider.GetRequiredService<ShopContext>();
         await db.Database.EnsureCreatedAsync();
-        await db.Database.CreateGroupFenceAsync("outbox");
+        await db.Database.OpenConnectionAsync();
+        await SqlFence.ForGroup("outbox").ProvisionAsync(db.Database.GetDbConnection());
         await app.StartAsync();
         using HttpClient client = app.GetTestClient();
 

@@ -98,7 +98,8 @@ public sealed class RoutingPageTests
         await using AsyncServiceScope scope = member.Services.CreateAsyncScope();
         BillingContext billing = scope.ServiceProvider.GetRequiredService<BillingContext>();
         await billing.Database.EnsureCreatedAsync();
-        await billing.Database.CreateGroupFenceAsync("billing");
+        await billing.Database.OpenConnectionAsync();
+        await SqlFence.ForGroup("billing").ProvisionAsync(billing.Database.GetDbConnection());
     }
 
     private static WebApplicationBuilder Builder(PortLease port)

@@ -16,21 +16,22 @@ public sealed class RunPagesTests
     public async Task The_filters_set_the_tenant_and_alert_once()
     {
         Alerts alerts = new();
-        var jobs = new ServiceCollection().AddWorkTester().AddSingleton(alerts).AddScoped<CurrentTenant>().AddJobs("shop").AddForEach(
-            "bill",
-            (_, _) => throw new NotSupportedException(),
-            (scope, _, _, _) => throw (scope.GetRequiredService<CurrentTenant>().Id == "a" ? new ValidationException() : new IOException()),
-            job => job.Attempts = 2);
-
-        jobs.AddRunFilter(async (context, next) =>
-        {
-            context.Services.GetRequiredService<CurrentTenant>().Id = context.Tenant;
-            await next(context);
-        });
-
-        jobs.AddRunFilter<AlertFilter>();
-
-        await using ServiceProvider services = jobs.Services.BuildServiceProvider();
+        ServiceCollection collection = [];
+        collection.AddWorkTester().AddSingleton(alerts).AddScoped<CurrentTenant>().AddTenure("shop")
+            .WithoutDatabase(election => election.UseInMemory())
+            .UseTenants<IServiceProvider>(async (_, _) => ["a", "b"])
+            .AddTenantJob<CurrentTenant>(
+                "bill",
+                "@never",
+                (current, _, _) => throw (current.Id == "a" ? new ValidationException() : new IOException()),
+                job => job.Attempts = 2)
+            .AddFilter(async (context, next) =>
+            {
+                context.Services.GetRequiredService<CurrentTenant>().Id = context.Tenant;
+                await next(context);
+            })
+            .AddFilter<AlertFilter>();
+        await using ServiceProvider services = collection.BuildServiceProvider();
         WorkTester tester = services.GetRequiredService<WorkTester>();
         await Should.ThrowAsync<IOException>(tester.RunJobAsync("bill", "b"));
         tester.WouldRetry.ShouldBeTrue();
@@ -51,10 +52,9 @@ public sealed class RunPagesTests
         builder.Logging.SetMinimumLevel(LogLevel.None).AddConfiguration(builder.Configuration.GetSection("Logging"));
         if (logging != "default")
             builder.Services.AddSerilog(_ => { }, preserveStaticLogger: true, writeToProviders: logging == "Serilog");
-        var jobs = builder.Services.AddJobs("shop").UseInMemory().Add<Import>("import", Schedule.Never);
-
-        jobs.ConfigureDefaults(job => job.KeepOutput = true);
-
+        builder.Services.AddTenure("shop")
+            .WithoutDatabase(election => election.UseInMemory())
+            .AddJob<Import>("import", "@never", (job, tick, token) => job.RunAsync(tick, token), options => options.KeepOutput = true);
         builder.Logging.ClearProviders();
         using IHost app = builder.Build();
         await app.StartAsync();
@@ -87,20 +87,20 @@ public sealed class RunPagesTests
 
     [SuppressMessage("Performance", "CA1848", Justification = "The example logs as most applications do.")]
     [SuppressMessage("Performance", "CA1873", Justification = "The example logs as most applications do.")]
-    internal sealed class Import(ILogger<Import> logger) : IScheduledWork
+    internal sealed class Import(ILogger<Import> logger)
     {
-        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost)
+        public async Task RunAsync(Tick tick, CancellationToken token)
         {
             const int pages = 3;
             for (int page = 1; page <= pages; page++)
             {
                 logger.LogInformation("Importing page {Page}", page);
-                await ImportAsync(page, lost);
+                await ImportAsync(page, token);
                 tick.ReportProgress(page, pages);
             }
         }
 
-        private static Task<int> ImportAsync(int page, CancellationToken lost) => Task.Run(() => page, lost);
+        private static Task<int> ImportAsync(int page, CancellationToken token) => Task.Run(() => page, token);
     }
 
     internal sealed class CurrentTenant

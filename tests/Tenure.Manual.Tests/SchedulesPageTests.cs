@@ -1,163 +1,187 @@
+using System.Net;
+using System.Net.Http.Json;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs jobs of <c>RunOnSchedule</c>, among them the example of docs/reference/jobs.md, on a real PostgreSQL.</summary>
-public sealed class SchedulesPageTests
+/// <summary>Runs the examples of docs/library/schedules.md unchanged, on SQLite.</summary>
+public sealed class SchedulesPageTests : IDisposable
 {
-    [SkippableFact]
-    public async Task A_week_passes_in_a_test_and_leaves_seven_reports()
+    private static readonly ManualPage Page = new("docs/library/schedules.md");
+
+    private readonly TempFolder _folder = new();
+    private readonly WebApplicationBuilder _builder = WebApplication.CreateSlimBuilder();
+
+    // The last Friday of a month.
+    private readonly FakeTimeProvider _clock = new(DateTimeOffset.Parse("2027-01-29T00:00:00Z"));
+
+    public SchedulesPageTests()
     {
-        await using PostgresServer server = await PostgresServer.StartAsync();
-        WebApplicationBuilder builder = Builder();
-        FakeTimeProvider clock = new(DateTimeOffset.Parse("2027-01-01T12:00:00Z"));
-        builder.Services.AddSingleton<TimeProvider>(clock).UseInMemoryElections();
-        await using WebApplication app = await BuildReportAsync(builder, server.ConnectionString);
-
-        await app.StartAsync();
-        await app.Services.AdvanceJobsAsync(TimeSpan.FromDays(7), clock.Advance);
-
-        JobStatus? status = await app.Services.GetRequiredService<ScheduledJob>().GetStatusAsync();
-        Assert.Equal(7, status!.Runs.Count(run => run.Result == RunResult.Succeeded));
-        (await server.AskAsync("""SELECT count(*) FROM "Reports" WHERE ("Time" AT TIME ZONE 'UTC')::time = '01:30'""")).ShouldBe(7L);
-        await app.StopAsync();
+        _builder.Logging.ClearProviders();
+        _builder.WebHost.UseTestServer();
+        _builder.Services.AddDbContext<ShopContext>(options => options.UseSqlite($"Data Source={_folder["shop.db"]}"));
+        _builder.Services.AddSingleton<TimeProvider>(_clock).UseInMemoryElections();
     }
 
-    [SkippableFact]
-    public async Task The_endpoints_pause_run_and_resume_the_job()
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void The_examples_are_the_code_of_these_tests() => Page.ShouldHaveItsCodeInThisFile();
+
+    [Fact]
+    public async Task A_job_has_its_declared_schedule_until_a_user_saves_another()
     {
-        await using PostgresServer server = await PostgresServer.StartAsync();
-        WebApplicationBuilder builder = Builder();
-        // No planned tick may fall into the test.
-        builder.Services.AddSingleton<TimeProvider>(new FakeTimeProvider());
-        await using WebApplication app = await BuildReportAsync(builder, server.ConnectionString);
-        RouteGroupBuilder admin = app.MapGroup("/admin/report");   // add RequireAuthorization
-        admin.MapGet("/", (ScheduledJob job) => job.GetStatusAsync());
-        admin.MapPost("/run", (ScheduledJob job) => job.RunNowAsync());
-        admin.MapPost("/pause", (ScheduledJob job) => job.PauseAsync());
-        admin.MapPost("/resume", (ScheduledJob job) => job.ResumeAsync());
-        await app.StartAsync();
+        await using WebApplication app = await StartReportAsync();
         using HttpClient client = app.GetTestClient();
-        await ShowsAsync("Europe/Berlin");
+        await app.Services.AdvanceJobsAsync(TimeSpan.FromDays(1), _clock.Advance);
 
-        foreach ((string action, string shown) in new[]
-            { ("pause", "\"isPaused\":true"), ("run", "\"result\":\"Succeeded\""), ("resume", "\"isPaused\":false") })
-        {
-            (await client.PostAsync($"/admin/report/{action}", null)).EnsureSuccessStatusCode();
-            await ShowsAsync(shown);
-        }
+        (await client.PutAsync("/report/schedule", BodyOfThePage())).EnsureSuccessStatusCode();
+        await app.Services.AdvanceJobsAsync(TimeSpan.FromDays(3), _clock.Advance);
 
-        (await server.AskAsync("""SELECT count(*) FROM "Reports" """)).ShouldBe(1L);
-        await app.StopAsync();
-
-        Task ShowsAsync(string text) => Eventually.IsTrueAsync(
-            text, async token => (await client.GetStringAsync("/admin/report", token)).Contains(text, StringComparison.Ordinal));
+        (await TicksAsync(app, "report")).ShouldBe(["29 06:00", "01 07:00"]);
     }
 
     [Fact]
-    public async Task A_lambda_runs_on_the_configured_schedule()
+    public async Task The_endpoints_preview_a_valid_schedule_and_explain_an_invalid_one()
     {
-        const string connectionString = "not read, because the election is in memory";
-        WebApplicationBuilder builder = Builder();
-        FakeTimeProvider clock = new();
-        Uploads uploads = new();
-        const string json = """{ "Cleanup": { "Expression": "@every 6h", "Missed": "None", "Attempts": 2, "RetryDelay": "00:01:00" } }""";
-        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(json)));
-        builder.Services.AddSingleton(uploads).AddSingleton<TimeProvider>(clock).UseInMemoryElections();
-        builder.Services.AddLeaderElection("cleanup")
-            .UsePostgres(connectionString)
-            .RunOnSchedule(builder.Configuration.GetSection("Cleanup"), async (services, tick, leadership, lost) =>
-            {
-                await services.GetRequiredService<Uploads>().DeleteOlderThanAsync(tick.Time.AddDays(-30), lost);
-            });
-        await using WebApplication app = builder.Build();
-        await app.StartAsync();
+        await using WebApplication app = await StartReportAsync();
+        using HttpClient client = app.GetTestClient();
 
-        await app.Services.AdvanceJobsAsync(TimeSpan.FromDays(1), clock.Advance);
+        using HttpResponseMessage preview = await client.PostAsync("/report/preview", BodyOfThePage());
+        using HttpResponseMessage refusal = await client.PutAsJsonAsync("/report/schedule", new Schedule("@daily", "Europe/Bonn"));
 
-        uploads.Limits.Select(limit => limit.Hour).ShouldBe([6, 12, 18, 0]);
-        await app.StopAsync();
+        (await preview.Content.ReadFromJsonAsync<DateTimeOffset[]>())!
+            .Select(tick => TimeZoneInfo.ConvertTimeBySystemTimeZoneId(tick, "Europe/Berlin").Hour).ShouldBe([8, 8, 8]);
+        refusal.StatusCode.ShouldBe(HttpStatusCode.BadRequest);
+        (await refusal.Content.ReadAsStringAsync()).ShouldContain("Europe/Bonn");
     }
 
-    private static WebApplicationBuilder Builder()
+    [Fact]
+    public async Task A_rejected_schedule_is_reported_and_the_last_valid_one_stays_in_use()
     {
-        WebApplicationBuilder builder = WebApplication.CreateBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseTestServer();
-        return builder;
-    }
-
-    private static async Task<WebApplication> BuildReportAsync(WebApplicationBuilder builder, string connectionString)
-    {
-        builder.Services.AddDbContext<ReportContext>(options => options.UseNpgsql(connectionString));
-        builder.Services.AddLeaderElection("nightly-report")
-            .UsePostgres(connectionString)
-            .FenceDbContext<ReportContext>()
-            .RunOnSchedule<NightlyReport>("30 2 * * *", job =>
-            {
-                job.TimeZone = "Europe/Berlin";
-                job.Attempts = 3;
-            });
-        builder.Services.AddHealthChecks().AddLeaderElection("nightly-report");
-        WebApplication app = builder.Build();
+        await using WebApplication app = await StartReportAsync(new JobSetting { Id = "report", Cron = "0 9 * * *" });
         await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
-        ReportContext db = scope.ServiceProvider.GetRequiredService<ReportContext>();
-        await db.Database.EnsureCreatedAsync();
-        await db.Database.CreateFenceAsync("nightly-report");
+        await scope.ServiceProvider.GetRequiredService<ShopContext>().JobSettings
+            .ExecuteUpdateAsync(set => set.SetProperty(setting => setting.Cron, "0 25 * * *"));
+
+        await Should.ThrowAsync<FormatException>(() => app.Services.GetRequiredService<JobSet>().GetJob("report").RefreshAsync());
+        await app.Services.AdvanceJobsAsync(TimeSpan.FromDays(1), _clock.Advance);
+
+        (await TicksAsync(app, "report")).ShouldBe(["29 09:00"]);
+        (await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status.ShouldBe(HealthStatus.Degraded);
+    }
+
+    [Fact]
+    public async Task A_tenant_has_its_own_schedule_or_that_of_the_job()
+    {
+        WebApplicationBuilder builder = _builder;
+        builder.Services.AddTenure<ShopContext>("shop")
+            .UseTenants<TenantStore>((store, token) => store.ListIdsAsync(token))
+            .AddTenantJob<Statement>("statement", "@monthly", (job, tenant, token) => job.SendAsync(tenant, token))
+            .UseTenantSchedules<TenantStore>("statement", (store, token) => store.ListSchedulesAsync(token));
+        await using WebApplication app = builder.Build();
+        await StartAsync(app, new Tenant("acme", "0 8 * * sat", "Asia/Tokyo"), new Tenant("globex"));
+
+        await app.Services.AdvanceJobsAsync(TimeSpan.FromDays(4), _clock.Advance);
+
+        (await TicksAsync(app, "statement:acme")).ShouldBe(["29 23:00"]);
+        (await TicksAsync(app, "statement:globex")).ShouldBe(["01 00:00"]);
+    }
+
+    private static StringContent BodyOfThePage() => new(Page.Blocks("json").Single(), Encoding.UTF8, "application/json");
+
+    /// <summary>The ticks that have succeeded, the oldest first.</summary>
+    private static async Task<IEnumerable<string>> TicksAsync(WebApplication app, string job) =>
+        (await app.Services.GetRequiredService<JobSet>().GetJob(job).GetHistoryAsync())
+            .Where(run => run.Result == RunResult.Succeeded).Reverse().Select(run => $"{run.Tick.Time:dd HH:mm}");
+
+    private async Task<WebApplication> StartReportAsync(params object[] rows)
+    {
+        WebApplicationBuilder builder = _builder;
+        builder.Services.AddTenure<ShopContext>("shop")
+            .AddJob<Report>("report", "0 6 * * *", (job, token) => job.RunAsync(token))
+            .UseSchedule<Schedules>("report", (schedules, token) => schedules.FindAsync("report", token));
+        WebApplication app = builder.Build();
+
+        var settings = app.MapGroup("/report");   // add RequireAuthorization
+        settings.MapPost("/preview", (Schedule schedule) =>
+            schedule.IsValid(out string? problem) ? Results.Ok(schedule.GetNextTicks(3)) : Results.BadRequest(problem));
+
+        settings.MapPut("/schedule", async (Schedule schedule, ShopContext db, JobSet jobs) =>
+        {
+            if (!schedule.IsValid(out string? problem)) return Results.BadRequest(problem);
+
+            JobSetting setting = await db.JobSettings.FindAsync("report") ?? db.Add(new JobSetting { Id = "report" }).Entity;
+            setting.Cron = schedule.Expression;
+            setting.TimeZone = schedule.TimeZone;
+            await db.SaveChangesAsync();
+            await jobs.GetJob("report").RefreshAsync();
+            return Results.NoContent();
+        });
+
+        await StartAsync(app, rows);
         return app;
     }
 
-    internal sealed class NightlyReport(ReportContext db) : IScheduledWork
+    private async Task StartAsync(WebApplication app, params object[] rows)
     {
-        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            await db.Database.ExecuteOnceAsync(tick, async token =>
-            {
-                int sales = await db.Sales.CountAsync(sale => sale.Time < tick.Time, token);
-                db.Reports.Add(new Report { Time = tick.Time, Sales = sales });   // saved and committed once for this tick
-            }, lost);
+        await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
+        ShopContext db = scope.ServiceProvider.GetRequiredService<ShopContext>();
+        await db.Database.EnsureCreatedAsync();
+        db.AddRange(rows);
+        await db.SaveChangesAsync();
+        await app.StartAsync();
+        await app.Services.AdvanceJobsAsync(TimeSpan.Zero, _clock.Advance);
     }
 
-    internal sealed class ReportContext(DbContextOptions<ReportContext> options) : DbContext(options)
+    internal sealed class Schedules(ShopContext db)
     {
-        public DbSet<Sale> Sales => Set<Sale>();
-
-        public DbSet<Report> Reports => Set<Report>();
+        public Task<Schedule?> FindAsync(string job, CancellationToken token) => db.JobSettings
+            .Where(setting => setting.Id == job)
+            .Select(setting => new Schedule(setting.Cron, setting.TimeZone))
+            .SingleOrDefaultAsync(token);
     }
 
-    internal sealed class Sale
+    internal sealed class JobSetting
     {
-        public long Id { get; set; }
-
-        public DateTimeOffset Time { get; set; }
+        public required string Id { get; set; }
+        public string Cron { get; set; } = "@never";
+        public string? TimeZone { get; set; }
     }
 
-    internal sealed class Report
+    internal sealed class TenantStore(ShopContext db)
     {
-        public long Id { get; set; }
+        public Task<List<string>> ListIdsAsync(CancellationToken token) => db.Tenants.Select(tenant => tenant.Id).ToListAsync(token);
 
-        public DateTimeOffset Time { get; set; }
-
-        public int Sales { get; set; }
+        public Task<Dictionary<string, Schedule>> ListSchedulesAsync(CancellationToken token) => db.Tenants
+            .Where(tenant => tenant.Cron != null)
+            .ToDictionaryAsync(tenant => tenant.Id, tenant => new Schedule(tenant.Cron!, tenant.TimeZone), token);
     }
 
-    /// <summary>A stand-in for a service of the application.</summary>
-    private sealed class Uploads
+    internal sealed class ShopContext(DbContextOptions<ShopContext> options) : DbContext(options)
     {
-        public List<DateTimeOffset> Limits { get; } = [];
+        public DbSet<JobSetting> JobSettings => Set<JobSetting>();
 
-        public Task DeleteOlderThanAsync(DateTimeOffset limit, CancellationToken cancellationToken)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            Limits.Add(limit);
-            return Task.CompletedTask;
-        }
+        public DbSet<Tenant> Tenants => Set<Tenant>();
+    }
+
+    internal sealed record Tenant(string Id, string? Cron = null, string? TimeZone = null);
+
+    private sealed class Report(ShopContext db)
+    {
+        public Task<int> RunAsync(CancellationToken token) => db.Tenants.CountAsync(token);
+    }
+
+    private sealed class Statement(ShopContext db)
+    {
+        public Task<Tenant> SendAsync(string tenant, CancellationToken token) => db.Tenants.SingleAsync(each => each.Id == tenant, token);
     }
 }

@@ -138,7 +138,6 @@ public sealed class ObjectsPageTests(Azurite azure, Minio minio)
             byte[] last = await report.ReadAsync(lost) ?? [];   // null: nobody has written yet
             byte[] next = [.. last, .. "one more line\n"u8];
             await report.WriteAsync(next, leadership.Token, lost);
-            await Task.Delay(Timeout.Infinite, lost);
         }
     }
 

@@ -175,7 +175,6 @@ public sealed partial class ManualTests(PostgresDatabase database) : IClassFixtu
             {
                 await connection.ExecuteAsync("INSERT INTO report (day) VALUES (@day)", new { day = 1 }, transaction);
             }, lost);
-            await Task.Delay(Timeout.Infinite, lost);
         }
     }
 }

@@ -11,9 +11,9 @@ public sealed partial class EventReferenceTests
         .ShouldList(LogEvent.All.Select(each => $"{each.Id} `{each.Name}` {each.Level}"));
 
     [Fact]
-    public void The_page_lists_every_field_of_an_event()
+    public void The_design_notes_list_every_field_of_an_event()
     {
-        string ledger = Repository.Read(Page).Split("\n## ").Single(section => section.StartsWith("The ledger", StringComparison.Ordinal));
+        string ledger = Repository.Read("docs/dev/design/ledger.md");
         IEnumerable<string> listed =
             from table in ManualTable.AllIn(ledger)
             from row in table.Rows

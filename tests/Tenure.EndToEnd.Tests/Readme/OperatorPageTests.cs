@@ -85,10 +85,6 @@ public sealed class OperatorPageTests
         (await site.RunAsync("n0", "tenure backup verify cluster.backup --json")).ShouldContain("\"keys\":2,");
     }
 
-    [Fact]
-    public void The_restore_is_the_runbook_that_other_tests_follow() =>
-        Maintenance.Blocks("sh", "Restore a backup").ShouldBe(new ManualPage("docs/server/recovery.md").Blocks("sh", "Everything is lost"));
-
     [SkippableFact]
     public async Task The_keys_of_etcd_are_imported()
     {

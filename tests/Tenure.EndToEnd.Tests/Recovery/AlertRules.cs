@@ -5,13 +5,12 @@ using System.Text.RegularExpressions;
 namespace Tenure.EndToEnd.Tests.Recovery;
 
 /// <summary>
-/// Lets Prometheus evaluate the rules of docs/server/monitoring.md on the metrics of real members. A scrape from before a
+/// Lets Prometheus evaluate deploy/prometheus/server-alerts.yaml on the metrics of real members. A scrape from before a
 /// disaster and one from during it are each repeated for ten minutes, so that no test has to wait for a rule's duration.
 /// </summary>
 internal sealed partial class AlertRules
 {
-    private static readonly string Rules = new ManualPage("docs/server/monitoring.md").Blocks("yaml", "Alerts")
-        .Single(block => block.StartsWith("groups:", StringComparison.Ordinal));
+    private static readonly string Rules = File.ReadAllText(Path.Combine(SourceTree.Root, "deploy/prometheus/server-alerts.yaml"));
 
     private readonly Func<Task<CommandOutput>>[] _targets;
     private Dictionary<string, double> _before = [];

@@ -14,18 +14,16 @@ public sealed class FenceExampleTests
     [InlineData("docs/reference/tables.md", $"{Here}/TablesPageTests.cs")]
     [InlineData(
         "docs/fences/other.md",
+        $"{Here}/OtherFencesPageTests.cs",
         "tests/Tenure.AspNetCore.Tests/HttpPageTests.cs",
         "tests/Tenure.Objects.Tests/ObjectsPageTests.cs",
-        "tests/Tenure.Redis.Tests/HostTests.cs",
         "tests/Tenure.Tests/Fences/FencedKeysSuite.Page.cs",
         "tests/Tenure.Tests/Fences/FencePagesTests.cs")]
     [InlineData(
         "docs/reference/fences.md",
         $"{OfContexts}/DependencyTests.cs",
         $"{OfContexts}/Effects/FrameworkTransactionTests.cs",
-        $"{OfContexts}/Effects/UnprotectedWriteTests.cs",
         $"{OfContexts}/Guards/GuardModelTests.cs",
-        $"{OfContexts}/ScheduledJobTests.cs",
         "tests/Tenure.Manual.Tests/EntityFrameworkPageTests.cs",
         "tests/Tenure.Sql.Tests/ManualTests.cs")]
     public void Every_example_is_code_that_a_test_runs(string page, params string[] files) =>

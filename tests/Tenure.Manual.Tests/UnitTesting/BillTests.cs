@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.Manual.Tests.UnitTesting;
 
-// A user's test of a job of AddJobs.
+// A user's test of a tenant's job on a guarded table.
 public sealed class BillTests
 {
     [Fact]

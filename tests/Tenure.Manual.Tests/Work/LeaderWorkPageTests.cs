@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 
 namespace Tenure.Manual.Tests.Work;
 
-/// <summary>Runs the examples of docs/library/leader-work.md and the job of docs/library/hosted-services.md unchanged.</summary>
+/// <summary>Runs the examples of docs/library/leader-work.md unchanged, and the job that docs/fences/relay.md advises.</summary>
 public sealed class LeaderWorkPageTests : IDisposable
 {
     private readonly ShopDatabase _shop = new();

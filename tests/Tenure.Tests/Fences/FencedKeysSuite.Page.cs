@@ -104,7 +104,6 @@ public abstract partial class FencedKeysSuite
             byte[]? state = await keys.GetAsync("state/report", leadership.Token, lost);
             await keys.ChangeAsync(                              // several keys in one step; null deletes a key
                 new Dictionary<string, byte[]?> { ["state/report"] = null, ["state/last"] = state }, leadership.Token, lost);
-            await Task.Delay(Timeout.Infinite, lost);
         }
     }
 }
