@@ -19,13 +19,13 @@ internal enum Progress { Tracked, TrackedAndCleared, Untracked }
 internal sealed record LostCommit(Way Way, Progress Progress, bool Retries, bool KeepsContext, int Commit, Delivery Delivery)
 {
     public static IEnumerable<LostCommit> All =>
-        from way in new[] { Way.NoTransaction, Way.BeginTransaction, Way.ExecuteFenced, Way.ExecuteOnce, Way.SqlExecute }
+        from way in new[] { Way.NoTransaction, Way.BeginTransaction, Way.ExecuteFenced, Way.ClaimOnce, Way.SqlExecute }
         from progress in Enum.GetValues<Progress>()
         from retries in new[] { false, true }
         from keepsContext in new[] { false, true }
         where way != Way.NoTransaction || progress != Progress.Untracked
         where way != Way.SqlExecute || (progress == Progress.Untracked && !retries && !keepsContext)
-        where way != Way.ExecuteOnce || !keepsContext
+        where way != Way.ClaimOnce || !keepsContext
         from commit in Enumerable.Range(1, Billing.Batches)
         from delivery in new[] { Delivery.LoseRequest, Delivery.LoseResponse }
         select new LostCommit(way, progress, retries, keepsContext, commit, delivery);
@@ -65,7 +65,7 @@ internal sealed partial class Billing(Stage stage, LostCommit program, Running? 
             {
                 (++calls).ShouldBeLessThan(MaxCalls, $"{program} does not end");
                 // Each run of a job has its own scope.
-                keepsContext = await TryBillAsync(bank) ? program.Way != Way.ExecuteOnce : program.KeepsContext;
+                keepsContext = await TryBillAsync(bank) ? program.Way != Way.ClaimOnce : program.KeepsContext;
             }
             while (keepsContext && !_isDone);
         }
@@ -87,14 +87,8 @@ internal sealed partial class Billing(Stage stage, LostCommit program, Running? 
                 Way.SqlExecute => BillWithDriverAsync(),
                 Way.NoTransaction => BillAsync(bank),
                 Way.ExecuteFenced when fenced is not null => bank.Database.ExecuteFencedAsync(_ => BillAsync(bank)),
-                Way.ExecuteOnce when fenced is not null =>
-                    bank.Database.ExecuteOnceAsync(stage.NextTick(fenced.Token), _ => BillAsync(bank)),
-                _ => bank.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
-                {
-                    await using IDbContextTransaction transaction = await bank.Database.BeginTransactionAsync();
-                    await BillAsync(bank);
-                    await transaction.CommitAsync();
-                }),
+                Way.ClaimOnce when fenced is not null => BillInTransactionAsync(bank, stage.NextTick(fenced.Token)),
+                _ => BillInTransactionAsync(bank, tick: null),
             });
             return true;
         }
@@ -110,6 +104,14 @@ internal sealed partial class Billing(Stage stage, LostCommit program, Running? 
             if (program.Progress == Progress.TrackedAndCleared) bank.ChangeTracker.Clear();
         }
     }
+
+    private Task BillInTransactionAsync(Bank bank, Tick? tick) => bank.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+    {
+        await using IDbContextTransaction transaction = await bank.Database.BeginTransactionAsync();
+        if (tick is not null && !await bank.Database.ClaimOnceAsync(tick)) return;
+        await BillAsync(bank);
+        await transaction.CommitAsync();
+    });
 
     private async Task BillAsync(Bank bank)
     {

@@ -36,7 +36,7 @@ public sealed class InterleavingTests(ITestOutputHelper output)
     [Trait("Category", "All")]
     public Task A_read_of_the_catalog_takes_no_snapshot() => CompareAsync(
         Product.MySql,
-        [new(Seed: 0, Work.JobOfSet, Way.BeginTransaction, IsolationLevel.Unspecified, [Statement.Lock, Statement.Sum], IsRefund: false)]);
+        [new(Seed: 0, Work.Job, Way.BeginTransaction, IsolationLevel.Unspecified, [Statement.Lock, Statement.Sum], IsRefund: false)]);
 
     private Task CompareAsync(Product product, int first, int count) =>
         CompareAsync(product, (Search.ChosenSeeds() ?? Enumerable.Range(first, count)).Select(seed => Scenario.Generate(product, seed)));

@@ -13,32 +13,36 @@ public sealed class LostCommitTests(ITestOutputHelper output)
 
     [SkippableFact]
     public Task A_lost_commit_changes_no_result() => CompareAsync(
-        Product.Postgres, program => program is { Commit: 2, Way: Way.ExecuteFenced or Way.ExecuteOnce, Progress: Progress.Tracked });
+        Product.Postgres, program => program is { Commit: 2, Way: Way.ExecuteFenced or Way.ClaimOnce, Progress: Progress.Tracked });
 
     [SkippableFact]
     [Trait("Category", "All")]
-    public async Task Only_a_transaction_that_stores_its_success_is_retried_after_a_lost_response()
+    public async Task A_transaction_whose_response_was_lost_is_not_retried_and_keeps_its_values()
     {
         await using Stage stage = await Stage.StartAsync(Product.Postgres);
         await using Works works = new(stage, stage.Lane.Relayed[Place.Main]) { Retries = true };
         await works.StartAsync();
+        int key = await stage.AddAccountAsync(balance: 100);
         int calls = 0;
 
-        await works.RunStepAsync(_ => LoseResponseAsync());
-        InvalidOperationException error = await Should.ThrowAsync<InvalidOperationException>(works.RunAsync(
-            Work.Leader, running => running.Services.GetRequiredService<Bank>().Database.ExecuteFencedAsync(_ => LoseResponseAsync())));
-
-        calls.ShouldBe(2);
-        error.Message.ShouldContain("may have reached the database");
-        error.InnerException.ShouldBeAssignableTo<DbException>();
-
-        Task LoseResponseAsync()
+        await works.RunAsync(Work.Leader, async running =>
         {
-            calls++;
-            stage.Lane.Relay!.Plan(
-                text => text.Contains("COMMIT\0", StringComparison.Ordinal), _ => Task.FromResult(Delivery.LoseResponse));
-            return Task.CompletedTask;
-        }
+            Bank bank = running.Services.GetRequiredService<Bank>();
+            Account account = await bank.Accounts.SingleAsync(each => each.Id == key);
+            InvalidOperationException error = await Should.ThrowAsync<InvalidOperationException>(bank.Database.ExecuteFencedAsync(token =>
+            {
+                calls++;
+                stage.Lane.Relay!.Plan(
+                    text => text.Contains("COMMIT\0", StringComparison.Ordinal), _ => Task.FromResult(Delivery.LoseResponse));
+                account.Balance += 10;
+                return bank.SaveChangesAsync(token);
+            }));
+
+            calls.ShouldBe(1);
+            error.Message.ShouldContain("may have reached the database");
+            error.InnerException.ShouldBeAssignableTo<DbException>();
+            account.Balance.ShouldBe(110);
+        });
     }
 
     [SkippableFact]
@@ -66,30 +70,6 @@ public sealed class LostCommitTests(ITestOutputHelper output)
                 account.Balance++;
                 return bank.SaveChangesAsync();
             }
-        });
-    }
-
-    [SkippableFact]
-    [Trait("Category", "All")]
-    public async Task A_tick_whose_response_was_lost_keeps_the_values_that_it_has_committed()
-    {
-        await using Stage stage = await Stage.StartAsync(Product.Postgres);
-        await using Works works = new(stage, stage.Lane.Relayed[Place.Main]) { Retries = true };
-        await works.StartAsync();
-        int key = await stage.AddAccountAsync(balance: 100);
-
-        await works.RunAsync(Work.JobOfSet, async running =>
-        {
-            Bank bank = running.Services.GetRequiredService<Bank>();
-            Account account = await bank.Accounts.SingleAsync(each => each.Id == key);
-            await bank.Database.ExecuteOnceAsync(stage.NextTick(running.Token), _ =>
-            {
-                stage.Lane.Relay!.Plan(
-                    text => text.Contains("COMMIT\0", StringComparison.Ordinal), _ => Task.FromResult(Delivery.LoseResponse));
-                return Task.FromResult(account.Balance += 10);
-            });
-
-            account.Balance.ShouldBe(110);
         });
     }
 
@@ -143,14 +123,16 @@ public sealed class LostCommitTests(ITestOutputHelper output)
             Billing plain = new(stage, program, fenced: null), fenced = null!;
             string plainRows = await plain.RunAsync(), fencedRows = "";
             works.Retries = program.Retries;
-            Work work = program.Way switch { Way.ExecuteOnce => Work.JobOfSet, Way.ExecuteFenced => Work.Job, _ => Work.Leader };
+            bool isTenures = program.Way is Way.ExecuteFenced or Way.ClaimOnce;
+            Work work = isTenures ? Work.Job : Work.Leader;
             await works.RunAsync(work, async running => fencedRows = await (fenced = new(stage, program, running)).RunAsync());
 
             // EF Core alone skips a batch whose request was lost, if it still tracks the progress. Tenure's transactions must not.
-            bool isTenures = program.Way is Way.ExecuteFenced or Way.ExecuteOnce;
             bool hasRightRows = fencedRows == EachBatchOnce || (fencedRows == plainRows && !isTenures);
-            // The manual lists this difference: ExecuteFencedAsync does not retry a commit whose outcome is unknown.
-            bool hasRightErrors = fenced.Errors == plain.Errors || (program.Way == Way.ExecuteFenced && fenced.Errors == 1);
+            // The manual lists these differences: ExecuteFencedAsync does not retry a commit whose outcome is unknown, and a context
+            // cannot claim a tick again after its commit has failed.
+            bool mayFail = program.Way == Way.ExecuteFenced || program is { Way: Way.ClaimOnce, Delivery: Delivery.LoseRequest };
+            bool hasRightErrors = fenced.Errors == plain.Errors || (mayFail && fenced.Errors == 1);
             if (!hasRightRows || !hasRightErrors)
                 differences.Add($"{program}\n  plain  {plainRows}, {plain.Errors} errors\n  fenced {fencedRows}, {fenced.Errors} errors");
         }

@@ -6,8 +6,8 @@ namespace Tenure.EntityFrameworkCore.Tests.Interleavings;
 /// <summary>How a program's statements are fenced. Those from <see cref="SqlExecute"/> on use plain ADO.NET.</summary>
 internal enum Way
 {
-    NoTransaction, BeginTransaction, UseTransaction, TransactionScope, ExecuteFenced, ExecuteOnce, Rerun, ClaimOnce, DataStep,
-    SqlExecute, SqlBegin, SqlCheck, SqlCheckWithNewFence, SqlCondition, SqlExecuteOnce, SqlClaimOnce,
+    NoTransaction, BeginTransaction, UseTransaction, TransactionScope, ExecuteFenced, ClaimOnce, Rerun, Atomic, DataStep,
+    SqlExecute, SqlBegin, SqlCheck, SqlCheckWithNewFence, SqlCondition, SqlClaimOnce,
 }
 
 /// <summary>A program, the way in which it is fenced, and the transaction of the second connection.</summary>
@@ -35,7 +35,7 @@ internal sealed record Scenario(int Seed, Work Work, Way Way, IsolationLevel Lev
         (Work Work, Way Way)[] pairs = [.. Pairs(product)];
         (int round, int pair) = Math.DivRem(seed, pairs.Length);
         (Work work, Way way) = pairs[pair];
-        bool isDefault = round % 2 == 0 || way is Way.NoTransaction or Way.DataStep;
+        bool isDefault = round % 2 == 0 || way is Way.NoTransaction or Way.Atomic or Way.DataStep;
         IsolationLevel[] levels = product == Product.Sqlite ? Levels : ServerLevels;
         IsolationLevel level = levels[(pair + (round / 2)) % levels.Length];
 
@@ -50,9 +50,9 @@ internal sealed record Scenario(int Seed, Work Work, Way Way, IsolationLevel Lev
     private static IEnumerable<(Work, Way)> Pairs(Product product) =>
         from work in Enum.GetValues<Work>()
         from way in Enum.GetValues<Way>()
-        let hasTick = way is Way.ExecuteOnce or Way.Rerun or Way.ClaimOnce or Way.SqlExecuteOnce or Way.SqlClaimOnce
         where (work == Work.Step) == (way == Way.DataStep)
-        where hasTick ? work is Work.Job or Work.JobOfSet : work != Work.Job
+        where (work == Work.AtomicJob) == (way == Way.Atomic)
+        where work == Work.Job || way is not (Way.ClaimOnce or Way.Rerun or Way.SqlClaimOnce)
         where way != Way.TransactionScope || product == Product.Postgres
         select (work, way);
 }

@@ -26,13 +26,13 @@ internal sealed partial class Session
             case Way.ExecuteFenced when _fenced is not null:
                 await database.ExecuteFencedAsync(_ => RunStatementsAsync(), scenario.Level);
                 break;
-            case Way.ExecuteOnce or Way.Rerun when tick is not null:
-                await database.ExecuteOnceAsync(tick, _ => RunStatementsAsync(), scenario.Level);
+            case Way.Atomic when _fenced is not null:
+                await _fenced.RunAtomicAsync!(RunStatementsAsync);
                 break;
             default:
                 await using (IDbContextTransaction transaction = await database.BeginTransactionAsync(scenario.Level))
                 {
-                    if (scenario.Way == Way.ClaimOnce && tick is not null) await database.ClaimOnceAsync(tick);
+                    if (scenario.Way is Way.ClaimOnce or Way.Rerun && tick is not null) await database.ClaimOnceAsync(tick);
                     await RunStatementsAsync();
                     await transaction.CommitAsync();
                 }
@@ -67,11 +67,9 @@ internal sealed partial class Session
         await using DbConnection connection = stage.Direct.Source.CreateConnection();
         rival.Watch(connection);
         await connection.OpenAsync();
-        if (_fenced is var (_, token, fence) && scenario.Way is Way.SqlExecute or Way.SqlExecuteOnce)
+        if (_fenced is var (_, token, fence) && scenario.Way == Way.SqlExecute)
         {
-            await (scenario.Way == Way.SqlExecute
-                ? fence.ExecuteAsync(connection, token, scenario.Level, (_, owned, _) => RunInAsync(owned))
-                : fence.ExecuteOnceAsync(connection, token, stage.NextTick(token), scenario.Level, (_, owned, _) => RunInAsync(owned)));
+            await fence.ExecuteAsync(connection, token, scenario.Level, (_, owned, _) => RunInAsync(owned));
             return;
         }
 

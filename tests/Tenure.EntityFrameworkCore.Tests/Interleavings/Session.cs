@@ -71,7 +71,9 @@ internal sealed partial class Session(Stage stage, Rival rival, Scenario scenari
         {
             _fenced = running;
             await using AsyncServiceScope scope = running.Services.CreateAsyncScope();
-            await RunAsync(scope.ServiceProvider.GetRequiredService<Bank>());
+            // The second connection must know the connection with the transaction, and an atomic job takes its own context's.
+            IServiceProvider services = scenario.Work == Work.AtomicJob ? running.Services : scope.ServiceProvider;
+            await RunAsync(services.GetRequiredService<Bank>());
         });
     });
 

@@ -3,17 +3,25 @@ using Tenure.EntityFrameworkCore.Tests.Generated;
 
 namespace Tenure.EntityFrameworkCore.Tests.Interleavings;
 
-/// <summary>A <see cref="Step"/> is a data step before the start of a host.</summary>
-internal enum Work { Leader, Job, JobOfSet, Partition, Step }
+/// <summary>A <see cref="Step"/> is a seed before the start of a host.</summary>
+internal enum Work { Leader, Job, AtomicJob, Partition, Step }
 
 /// <summary>What a running work gives to a program.</summary>
-internal sealed record Running(IServiceProvider Services, FencingToken Token, SqlFence Fence);
+internal sealed record Running(IServiceProvider Services, FencingToken Token, SqlFence Fence)
+{
+    /// <summary>In an atomic job, the program is its filter, and calls this once with the job's method.</summary>
+    public Func<Func<Task>, Task>? RunAtomicAsync { get; init; }
+}
 
-/// <summary>One host with each kind of work. The works never end, and run the programs that a test gives them.</summary>
+/// <summary>
+/// One host with each kind of work, for the programs that a test gives it. The atomic job gets a tick for each, and the others never end.
+/// </summary>
 internal sealed class Works(Stage stage, Endpoint endpoint) : IAsyncDisposable
 {
     private readonly Dictionary<Work, TaskCompletionSource<(Running Running, ExecutionContext Flow)>> _started = [];
     private IHost? _host;
+    private (Func<Running, Task> Program, TaskCompletionSource<Task> Started) _nextTick;
+    private Func<Task>? _atomicMethod;
     private int _steps;
 
     /// <summary>Whether new contexts have <c>EnableRetryOnFailure</c>.</summary>
@@ -26,40 +34,43 @@ internal sealed class Works(Stage stage, Endpoint endpoint) : IAsyncDisposable
     public async Task StartAsync()
     {
         IServiceCollection services = NewServices(out HostApplicationBuilder builder);
-        Fence(Work.Leader, services.AddLeaderElection(NameOf(Work.Leader)))
-            .RunWhileLeader((scope, leadership, lost) => ServeAsync(Work.Leader, scope, leadership, lost));
-        Fence(Work.Job, services.AddLeaderElection(NameOf(Work.Job)))
-            .RunOnSchedule(Schedule.Never, (scope, _, leadership, lost) => ServeAsync(Work.Job, scope, leadership, lost));
-        Fence(Work.JobOfSet, services.AddJobs(NameOf(Work.JobOfSet)))
-            .Add("member", Schedule.Never, (scope, _, leadership, lost) => ServeAsync(Work.JobOfSet, scope, leadership, lost));
-        Fence(Work.Partition, services.AddLeaderElection(NameOf(Work.Partition))).RunForEachPartition(
-            1, (scope, _, leadership, lost) => ServeAsync(Work.Partition, scope, leadership, lost), group => group.SettleTime = default);
+        foreach (Work work in new[] { Work.Leader, Work.Job, Work.Partition })
+            _started[work] = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        AddElection(Work.Leader, services).RunWhileLeader((scope, _, lost) => ServeAsync(Work.Leader, scope, lost));
+        AddElection(Work.Partition, services).RunForEachPartition(
+            1, (scope, _, _, lost) => ServeAsync(Work.Partition, scope, lost), group => group.SettleTime = default);
+        AddApplication(Work.Job, services)
+            .AddJob<IServiceProvider>(JobOf(Work.Job), Schedule.Never, (scope, lost) => ServeAsync(Work.Job, scope, lost));
+        AddApplication(Work.AtomicJob, services).AddFilter(FilterAsync)
+            .AddAtomicJob<Bank>(JobOf(Work.AtomicJob), Schedule.Never, (_, _) => _atomicMethod!(), job => job.Attempts = 1);
         _host = builder.Build();
         await _host.StartAsync();
 
-        ScheduledJob single = _host.Services.GetRequiredKeyedService<ScheduledJob>(NameOf(Work.Job));
-        foreach (ScheduledJob job in new[] { single, _host.Services.GetRequiredService<JobSet>().GetJob("member") })
-        {
-            await Eventually.IsTrueAsync("the job exists", async token => await job.GetStatusAsync(token) is not null);
-            await job.RunNowAsync();
-        }
-
+        await RequestTickAsync(Work.Job);
         await Task.WhenAll(_started.Values.Select(started => started.Task)).WaitAsync(Eventually.Deadline);
     }
 
     public async Task RunAsync(Work work, Func<Running, Task> program)
     {
+        if (work == Work.AtomicJob)
+        {
+            _nextTick = (program, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            await RequestTickAsync(work);
+            await await _nextTick.Started.Task;
+            return;
+        }
+
         (Running running, ExecutionContext flow) = await _started[work].Task;
         Task? task = null;
         ExecutionContext.Run(flow, _ => task = program(running), null);
         await task!;
     }
 
-    /// <summary>Starts another host, whose data step has a new version.</summary>
+    /// <summary>Starts another host, whose seed has a new version.</summary>
     public async Task RunStepAsync(Func<Bank, Task> step)
     {
-        Fence(Work.Step, NewServices(out HostApplicationBuilder builder).AddJobs(NameOf(Work.Step)))
-            .ExecuteOnceAtStartup<Bank>("seed", $"{++_steps}", (bank, _) => step(bank));
+        AddApplication(Work.Step, NewServices(out HostApplicationBuilder builder))
+            .SeedAtStartup<Bank>("seed", $"{++_steps}", (bank, _) => step(bank));
         using IHost host = builder.Build();
         await host.StartAsync();
         await host.StopAsync();
@@ -70,6 +81,11 @@ internal sealed class Works(Stage stage, Endpoint endpoint) : IAsyncDisposable
         using (_host) await (_host?.StopAsync() ?? Task.CompletedTask);
     }
 
+    private static string JobOf(Work work) => $"{NameOf(work)}-member";
+
+    private static Running RunningIn(IServiceProvider services) =>
+        new(services, Leadership.Current!.Token, services.GetRequiredService<SqlFence>());
+
     private IServiceCollection NewServices(out HostApplicationBuilder builder)
     {
         builder = Host.CreateEmptyApplicationBuilder(null);
@@ -77,21 +93,47 @@ internal sealed class Works(Stage stage, Endpoint endpoint) : IAsyncDisposable
             stage.Lane.Server.Configure(TestContext.AllowMany(options), endpoint.ConnectionString, Retries));
     }
 
-    private LeaderElectionBuilder Fence(Work work, LeaderElectionBuilder election)
+    private LeaderElectionBuilder AddElection(Work work, IServiceCollection services) =>
+        Configure(services.AddLeaderElection(NameOf(work))).FenceDbContext<Bank>().WithSqlFence(_ => endpoint.Source);
+
+    private TenureBuilder AddApplication(Work work, IServiceCollection services) =>
+        services.AddTenure<Bank>(NameOf(work)).ConfigureElections(election => Configure(election));
+
+    private LeaderElectionBuilder Configure(LeaderElectionBuilder election)
     {
-        if (work != Work.Step) _started[work] = new(TaskCreationOptions.RunContinuationsAsynchronously);
         int trial = _steps;
-        return election.FenceDbContext<Bank>().WithSqlFence(_ => endpoint.Source).Configure(options =>
+        return election.Configure(options =>
         {
             Candidates.Configure(options, trial, isSuccessor: false);
             options.DrainTimeout = TimeSpan.FromMilliseconds(1);
         });
     }
 
-    private Task ServeAsync(Work work, IServiceProvider services, Leadership leadership, CancellationToken lost)
+    private async Task RequestTickAsync(Work work)
     {
-        Running running = new(services, leadership.Token, services.GetRequiredService<SqlFence>());
-        _started[work].TrySetResult((running, ExecutionContext.Capture()!));
+        ScheduledJob job = _host!.Services.GetRequiredKeyedService<JobSet>(NameOf(work)).GetJob(JobOf(work));
+        await Eventually.IsTrueAsync("the job is idle", async token =>
+            (await job.GetStatusAsync(token))?.Runs.All(run => run.Result != RunResult.Running) == true);
+        await job.RunNowAsync();
+    }
+
+    private Task FilterAsync(RunFilterContext run, RunFilterDelegate next)
+    {
+        (Func<Running, Task> program, TaskCompletionSource<Task> started) = _nextTick;
+        Task running = program(RunningIn(run.Services) with { RunAtomicAsync = CallAsync });
+        started.SetResult(running);
+        return running;
+
+        Task CallAsync(Func<Task> method)
+        {
+            _atomicMethod = method;
+            return next(run);
+        }
+    }
+
+    private Task ServeAsync(Work work, IServiceProvider services, CancellationToken lost)
+    {
+        _started[work].TrySetResult((RunningIn(services), ExecutionContext.Capture()!));
         return Task.Delay(Timeout.Infinite, lost);
     }
 }
