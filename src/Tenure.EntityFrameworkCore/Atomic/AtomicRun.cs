@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -56,6 +57,9 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         async Task RunAndSaveAsync()
         {
             await work();
+            // A save that a cancellation or a lost connection has ended is no cause for a refusal, which would end the attempts.
+            lost.ThrowIfCancellationRequested();
+            if (AtomicTransaction.Of(run) is { Connection.State: ConnectionState.Closed or ConnectionState.Broken }) return;
             foreach (DbContext context in NearbyContexts.Of(run).All.Append(owner).Distinct().Where(NearbyContexts.HasState).ToList())
             {
                 if (context != owner && scope.GetService(context.GetType()) != context) continue;
