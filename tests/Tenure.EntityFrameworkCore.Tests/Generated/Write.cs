@@ -20,7 +20,7 @@ internal sealed record Write(int Trial, int Number, Author Author, Place Place, 
     public string Update => $"UPDATE {Table} SET trial = {Trial}, label = '{Label}' WHERE id = {BlankRow}";
 }
 
-/// <summary>One execution of the work of a transaction that Tenure commits.</summary>
+/// <summary>One execution of the work of a transaction that Tenure commits, or that has a tick.</summary>
 internal sealed class Effect(bool isOfTick)
 {
     public bool IsOfTick => isOfTick;

@@ -109,7 +109,8 @@ internal sealed class Relay : IDisposable
         Delivery delivery = Delivery.Normal;
         foreach ((_, Func<string, Task<Delivery>> strike) in due)
         {
-            string text = string.Concat(whole.Where(letter => !char.IsControl(letter)).Take(120));
+            // Without the spaces, a search for a word such as COMMIT would miss it behind the letter of its message's type.
+            string text = string.Concat(whole.Select(letter => char.IsControl(letter) ? ' ' : letter).Take(120));
             if (await strike(text) is not Delivery.Normal and var loss) delivery = loss;
         }
 

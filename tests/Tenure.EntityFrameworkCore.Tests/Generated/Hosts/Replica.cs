@@ -11,6 +11,8 @@ namespace Tenure.EntityFrameworkCore.Tests.Generated;
 /// </summary>
 internal sealed class Replica(Trial trial, bool isSuccessor)
 {
+    private const string JobName = "posting";
+
     private readonly Setup _setup = trial.Application.Setup;
     private IHost? _host;
 
@@ -28,10 +30,11 @@ internal sealed class Replica(Trial trial, bool isSuccessor)
         if (trial.Application.HasServiceFactory) AddWithFactory(builder.Services, trial.Application.Route.Types[0]);
         if (_setup.HasAuditLog) builder.Services.AddSingleton<AuditLog>();
         AddContext(builder.Services);
-        AddElection(builder.Services);
+        typeof(Replica).GetMethod(nameof(AddWork), BindingFlags.NonPublic | BindingFlags.Instance)!
+            .MakeGenericMethod(trial.Application.Route.Types[0]).Invoke(this, [builder.Services]);
         _host = builder.Build();
         await _host.StartAsync();
-        if (_host.Services.GetService<ScheduledJob>() is not { } job) return;
+        if (_host.Services.GetService<JobSet>()?.GetJob(JobName) is not { } job) return;
         await Eventually.IsTrueAsync("the job exists", async token => await job.GetStatusAsync(token) is not null);
         await job.RunNowAsync();
     }
@@ -91,23 +94,24 @@ internal sealed class Replica(Trial trial, bool isSuccessor)
         trial.Lane.Server.Configure(TestContext.AllowMany(options), target, _setup.HasRetryStrategy);
     }
 
-    private void AddElection(IServiceCollection services)
+    private void AddWork<T>(IServiceCollection services)
+        where T : class => _ = _setup.Work switch
+        {
+            WorkKind.Leader => AddElection(services, Lane.Election).RunWhileLeader<Work<T>>(),
+            WorkKind.HostedService =>
+                HostedServiceLeaderElectionBuilderExtensions.RunWhileLeader<Work<T>>(AddElection(services, Lane.Election)),
+            WorkKind.Group => AddElection(services, Lane.Group).RunForEachPartition<Work<T>>(1, group => group.SettleTime = TimeSpan.Zero),
+            _ => (object)services.AddTenure<Ledger>(Lane.Election)
+                .ConfigureElections(election => election.Configure(ConfigureCandidate))
+                .AddJob<Work<T>>(
+                    JobName, "@yearly", (work, tick, _) => work.RunAsync(tick), job => (job.Attempts, job.RetryDelay) = (2, TimeSpan.Zero)),
+        };
+
+    private LeaderElectionBuilder AddElection(IServiceCollection services, string name)
     {
-        LeaderElectionBuilder election = services.AddLeaderElection(
-            _setup.Work == WorkKind.Group ? Lane.Group : Lane.Election,
-            options => Candidates.Configure(options, trial.Number, isSuccessor));
-        election.UseInMemory().FenceDbContext<Ledger>();
-        if (_setup.HasSqlFence) election.WithSqlFence(_ => Endpoints[Place.Main].Source);
-        typeof(Replica).GetMethod(nameof(AddWork), BindingFlags.NonPublic | BindingFlags.Instance)!
-            .MakeGenericMethod(trial.Application.Route.Types[0]).Invoke(this, [election]);
+        LeaderElectionBuilder election = services.AddLeaderElection(name, ConfigureCandidate).UseInMemory().FenceDbContext<Ledger>();
+        return _setup.HasSqlFence ? election.WithSqlFence(_ => Endpoints[Place.Main].Source) : election;
     }
 
-    private LeaderElectionBuilder AddWork<T>(LeaderElectionBuilder election)
-        where T : class => _setup.Work switch
-        {
-            WorkKind.Leader => election.RunWhileLeader<Work<T>>(),
-            WorkKind.HostedService => HostedServiceLeaderElectionBuilderExtensions.RunWhileLeader<Work<T>>(election),
-            WorkKind.Job => election.RunOnSchedule<Work<T>>("@yearly", job => (job.Attempts, job.RetryDelay) = (2, TimeSpan.Zero)),
-            _ => election.RunForEachPartition<Work<T>>(1, group => group.SettleTime = TimeSpan.Zero),
-        };
+    private void ConfigureCandidate(LeaderElectionOptions options) => Candidates.Configure(options, trial.Number, isSuccessor);
 }

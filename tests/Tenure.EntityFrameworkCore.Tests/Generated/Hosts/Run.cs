@@ -65,9 +65,9 @@ internal sealed record Run(Author Author, Replica Replica, object Dependency, Le
             await new Frame(this).WithContextAsync(
                 Application.Route, Application.Places[0], frame => frame.WriteAsync(write => frame.Context!.SaveAsync(write)));
         }
-        catch (Exception exception) when (Limits.HasHandedOver(Application.Setup, Leadership))
+        catch (Exception exception) when (Limits.HasHandedOver(Application.Setup, Leadership) || Limits.NeedsNewContext(this, exception))
         {
-            Note("has handed over, and fails with", exception);
+            Note("leaves the write to the next run, and fails with", exception);
         }
     }
 

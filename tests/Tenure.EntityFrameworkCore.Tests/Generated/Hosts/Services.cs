@@ -5,12 +5,12 @@ namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
 /// <summary>Every kind of work, with one dependency from which it gets its contexts.</summary>
 internal sealed class Work<T>(T dependency, Replica replica, SqlFence? fence = null, AuditLog? audit = null)
-    : BackgroundService, ILeaderWork, IScheduledWork, IPartitionWork
+    : BackgroundService, ILeaderWork, IPartitionWork
     where T : class
 {
     public Task RunAsync(Leadership leadership, CancellationToken cancellationToken) => RunAsync(leadership, tick: null);
 
-    public Task RunAsync(Tick tick, Leadership leadership, CancellationToken cancellationToken) => RunAsync(leadership, tick);
+    public Task RunAsync(Tick tick) => RunAsync(Leadership.Current!, tick);
 
     public Task RunAsync(Partition partition, Leadership leadership, CancellationToken cancellationToken) =>
         RunAsync(leadership, tick: null);

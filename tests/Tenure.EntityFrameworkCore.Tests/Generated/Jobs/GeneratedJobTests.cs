@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Data;
 using Xunit.Abstractions;
 
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
@@ -9,9 +10,6 @@ public sealed class GeneratedJobTests(ITestOutputHelper output)
     private const int UsualCount = 300;
     private const int MaxShrunkPerCheck = 3;
 
-    /// <summary>Seeds that have shown a bug. A change of the grammar gives them other programs.</summary>
-    private static readonly int[] Regressions = [5136, 100274, 103178, 105975, 201052];
-
     [SkippableTheory]
     [Trait("Category", "Liveness")]
     [InlineData(Engine.Postgres)]
@@ -19,7 +17,7 @@ public sealed class GeneratedJobTests(ITestOutputHelper output)
     [InlineData(Engine.Sqlite)]
     public async Task Generated_jobs_have_one_whole_effect(Engine engine)
     {
-        IEnumerable<int> all = Search.ChosenSeeds() ?? Enumerable.Range(1, TestRun.Choose(UsualCount, 4000)).Union(Regressions);
+        IEnumerable<int> all = Search.ChosenSeeds() ?? Enumerable.Range(1, TestRun.Choose(UsualCount, 4000));
         int[] seeds = [.. all.Where(seed => JobGenerator.EngineOf(seed) == engine)];
         ConcurrentQueue<(string Check, int Seed)> failed = [];
         ConcurrentQueue<string> shrunk = [], wrong = [];
@@ -47,6 +45,31 @@ public sealed class GeneratedJobTests(ITestOutputHelper output)
 
         // Such programs are not judged, so many of them would make the search pass without testing anything.
         wrong.Count.ShouldBeLessThanOrEqualTo(1 + (seeds.Length / 25), wrong.FirstOrDefault());
+    }
+
+    /// <summary>Its changes remain unsaved, for which a job without a fault is refused and not retried.</summary>
+    [SkippableFact]
+    [Trait("Category", "Liveness")]
+    public Task An_atomic_job_that_hides_a_fault_of_its_save_keeps_its_attempts()
+    {
+        Statement[] faults = [JobFaults.Cancellations[(int)Cancellation.Timeout], JobFaults.Loss(roundTrip: 2, Delivery.LoseRequest)];
+        return Search.RunAsync(Engine.Postgres, [0], Tables.CreateAsync, async (lane, seed) =>
+        {
+            List<JobTrial> trials = [];
+            foreach (Statement fault in faults)
+            {
+                JobApplication job = new(seed, Engine.Postgres, Form.Atomic, Habits.IgnoresErrors)
+                {
+                    Isolation = IsolationLevel.Unspecified,
+                    Attempts = 2,
+                    Sequel = Sequel.None,
+                    Statements = [Subject.Counters.Read, Subject.Counters.Changes[0], Statements.Writes[0], fault, Statements.Save],
+                };
+                trials.Add(await JobTrial.RunAsync(job, lane));
+            }
+
+            trials.Where(trial => trial.FailedCheck is not null || trial.Attempts is not [{ HasSucceeded: false }, _]).ShouldBeEmpty();
+        });
     }
 
     [Fact]

@@ -18,15 +18,10 @@ internal sealed class JobJudge(JobTrial trial, Snapshot initial)
             Snapshot? whole = isDone ? _state : await trial.Oracle.AfterAsync(_effects + 1);
             if (whole is null) return;
             Snapshot end = attempt.AtEnd.ShouldNotBeNull();
-            if (attempt.MayBePartial)
-            {
-                CheckAfterEarlyCommit(attempt, whole);
-                return;
-            }
-
+            int effectsBefore = _effects;
             CheckEffect(attempt, end, whole, isDone);
             CheckCutoffs(attempt, end);
-            CheckSideWrites(attempt, end);
+            CheckSideWrites(attempt, end, hasCommitted: _effects > effectsBefore);
             CheckResult(attempt);
             _state = end;
         }
@@ -34,18 +29,6 @@ internal sealed class JobJudge(JobTrial trial, Snapshot initial)
         foreach (IGrouping<JobHost, Attempt> attempts in trial.Attempts.GroupBy(attempt => attempt.Host))
             CheckWarnings([.. attempts.Key.Warnings], [.. attempts]);
         if (_job.Statements.Contains(Statements.AppendLog)) await CheckLogAsync();
-    }
-
-    /// <summary>A part of the effect may stay, but no attempt may call it a success, or add to it.</summary>
-    private void CheckAfterEarlyCommit(Attempt first, Snapshot whole)
-    {
-        IEnumerable<Attempt> ofTick = trial.Attempts.SkipWhile(attempt => attempt != first)
-            .TakeWhile(attempt => attempt.Tick.Time == first.Tick.Time);
-        foreach (Attempt attempt in ofTick.Where(attempt => !attempt.AtEnd!.HasRowsOf(whole)))
-        {
-            if (attempt.HasSucceeded || !attempt.AtEnd!.HasRowsOf(first.AtEnd!))
-                Report("whole-effect", attempt, "has continued after an early commit");
-        }
     }
 
     private async Task CheckLogAsync()
@@ -81,39 +64,34 @@ internal sealed class JobJudge(JobTrial trial, Snapshot initial)
         }
 
         if (attempt.AtLoss is not { } seen) return;
-        IEnumerable<int> fenced = attempt.SideWrites.Where(write => write.IsFenced).Select(write => write.Number);
+        IEnumerable<int> fenced = attempt.SideWrites.Where(write => !write.IsExempt || write.Joins).Select(write => write.Number);
         if (!end.HasRowsOf(seen) || end.Memos.Except(seen.Memos).Intersect(fenced).Any())
             Report("stale-write", attempt, "has committed as a former leader");
     }
 
-    private void CheckSideWrites(Attempt attempt, Snapshot end)
+    private void CheckSideWrites(Attempt attempt, Snapshot end, bool hasCommitted)
     {
         foreach (SideWrite write in attempt.SideWrites)
         {
             bool hasLanded = end.Memos.Contains(write.Number);
-            if (hasLanded && _job.IsStrict && !write.IsExempt) Report("strict", attempt, $"has committed {write}");
-            if (!hasLanded && write.HasReturned) Report("lost-write", attempt, $"has lost {write}");
+            bool isUndone = write.Joins && !hasCommitted;
+            if (hasLanded && isUndone) Report("whole-effect", attempt, $"has committed {write} without its tick");
+            if (!hasLanded && !isUndone && write.HasReturned) Report("lost-write", attempt, $"has lost {write}");
         }
     }
 
     private void CheckResult(Attempt attempt)
     {
-        if (attempt.HasSucceeded)
-        {
-            if (attempt.Cutoffs.Any(cutoff => cutoff.Check == "strict")) Report("strict", attempt, "hides a refusal");
-            return;
-        }
-
-        if (attempt.MustBeRefused) return;
+        if (attempt.HasSucceeded && attempt.MustBeRefused) Report("refusal", attempt, "hides a refusal");
+        if (attempt.HasSucceeded || attempt.MustBeRefused) return;
         if (!attempt.IsDisturbed) Report("locked-out", attempt, $"had no fault: {attempt.Error}");
-        bool retries = _job.Has(Habits.Retries) && _job.HasDelegateOfContext && !_job.Has(Traits.MayPreventRetry);
+        bool retries = _job.Has(Habits.Retries) && _job.Form == Form.ExecuteFenced && !_job.Has(Traits.MayPreventRetry);
         if (retries && attempt.HasOneRetriableFault) Report("retry", attempt, $"had a clean state: {attempt.Error}");
     }
 
     private void CheckWarnings(string[] warnings, Attempt[] attempts)
     {
-        int ofFaults = attempts.Any(attempt => attempt.IsDisturbed) ? warnings.Count(MayFollowFromFault) : 0;
-        if (warnings.Length - ofFaults > ContextsOf(attempts.SelectMany(attempt => attempt.SideWrites)).Count())
+        if (warnings.Length > ContextsOf(attempts.SelectMany(attempt => attempt.SideWrites)).Count())
             trial.Report("warning", $"Too many: {string.Join('\n', warnings)}");
 
         // Only a run that has reached its transaction shows that a write was beside one.
@@ -126,17 +104,8 @@ internal sealed class JobJudge(JobTrial trial, Snapshot initial)
         }
     }
 
-    /// <summary>Strict fencing logs why it fails a run that hides an error, or that writes on after losing its transaction.</summary>
-    private bool MayFollowFromFault(string warning)
-    {
-        if (warning.Contains("has not committed", StringComparison.Ordinal)) return _job.Has(Habits.IgnoresFailedCall);
-        return _job is { IsStrict: true, CommitsOnDriver: true }
-            && _job.Statements.Any(statement => statement.Text == JobFaults.Close.Text)
-            && warning.Contains("outside its tick's transaction", StringComparison.Ordinal);
-    }
-
     private static IEnumerable<string> ContextsOf(IEnumerable<SideWrite> writes) =>
-        writes.Where(write => !write.IsExempt).Select(write => write.Context).Distinct();
+        writes.Where(write => !write.IsExempt && !write.Joins).Select(write => write.Context).Distinct();
 
     private void Report(string check, Attempt attempt, string detail) =>
         trial.Report(check, $"{attempt}, which {(attempt.HasSucceeded ? "succeeded" : "failed")}, {detail}");

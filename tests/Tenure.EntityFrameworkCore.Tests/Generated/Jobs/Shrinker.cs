@@ -1,3 +1,5 @@
+using System.Data;
+
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
 /// <summary>Removes each part of an application without which the same check still fails.</summary>
@@ -22,7 +24,7 @@ internal static class Shrinker
     {
         yield return job => job with { Deployment = null };
         yield return job => job with { Sequel = Sequel.None };
-        yield return job => job with { Isolation = null };
+        yield return job => job with { Isolation = IsolationLevel.Unspecified };
         foreach (Habits habit in Enum.GetValues<Habits>())
             yield return job => job with { Habits = job.Habits & ~habit };
         foreach (int removed in Enumerable.Range(0, original.Statements.Count).Reverse())

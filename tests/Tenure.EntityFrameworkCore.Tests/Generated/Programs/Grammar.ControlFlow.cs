@@ -9,13 +9,14 @@ internal static partial class Grammar
         // EF Core itself needs the execution context inside a transaction of a retrying strategy.
         new("in a callback without the execution context", 4, at => !(at.IsInTransaction && at.Setup.HasRetryStrategy),
             (frame, step) => Callback.RunAsync(() => step.RunBodyAsync(frame))),
-        new("ignore the error of each", 4, _ => true, (frame, step) => CatchEachAsync(frame, step, _ => Task.CompletedTask)),
-        new("retry each", 2, _ => true, (frame, step) => CatchEachAsync(frame, step, one => one.RunBodyAsync(frame))),
-        new("reopen and retry each", 2, at => at.HasConnection, (frame, step) => CatchEachAsync(frame, step, async one =>
-        {
-            await frame.OpenAsync();
-            await one.RunBodyAsync(frame);
-        })),
+        new("ignore the error of each", 4, Limits.MayCatch, (frame, step) => CatchEachAsync(frame, step, _ => Task.CompletedTask)),
+        new("retry each", 2, Limits.MayCatch, (frame, step) => CatchEachAsync(frame, step, one => one.RunBodyAsync(frame))),
+        new("reopen and retry each", 2, at => at.HasConnection && Limits.MayCatch(at), (frame, step) =>
+            CatchEachAsync(frame, step, async one =>
+            {
+                await frame.OpenAsync();
+                await one.RunBodyAsync(frame);
+            })),
     }.Select(rule => rule with { Inside = at => at });
 
     private static async Task CatchEachAsync(Frame frame, Step block, Func<Step, Task> recover)

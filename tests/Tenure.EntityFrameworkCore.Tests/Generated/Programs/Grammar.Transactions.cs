@@ -8,14 +8,24 @@ internal static partial class Grammar
 {
     private static Rule[] Transactions() =>
     [
-        Owned("Database.ExecuteFencedAsync", Owner.Context, isTick: false, (frame, body) =>
-            frame.Database.ExecuteFencedAsync(_ => body(frame), frame.Setup.Isolation)),
-        Owned("Database.ExecuteOnceAsync", Owner.Context, isTick: true, (frame, body) =>
-            frame.Database.ExecuteOnceAsync(frame.Run.Tick!, _ => body(frame), frame.Setup.Isolation)),
-        Owned("fence.ExecuteAsync", Owner.SqlFence, isTick: false, (frame, body) => frame.Fence.ExecuteAsync(
-            frame.Connection!, frame.Token, frame.Setup.Isolation, (_, transaction, _) => body(frame.In(transaction)))),
-        Owned("fence.ExecuteOnceAsync", Owner.SqlFence, isTick: true, (frame, body) => frame.Fence.ExecuteOnceAsync(
-            frame.Connection!, frame.Token, frame.Run.Tick!, frame.Setup.Isolation, (_, transaction, _) => body(frame.In(transaction)))),
+        new("Database.ExecuteFencedAsync", 6, at => at.CanBeginOnContext, AsEffect(isOfTick: false, (frame, body) =>
+            frame.Database.ExecuteFencedAsync(_ => body(frame), frame.Setup.Isolation)))
+        {
+            Inside = at => at with { Owner = Owner.Context },
+        },
+        new("Database.ClaimOnceAsync", 30, at => at.CanBeginOnContext && at.HasTick, AsEffect(isOfTick: true, ClaimOnContextAsync))
+        {
+            Inside = at => at with { Owner = Owner.Application, IsInTick = true },
+        },
+        new("fence.ExecuteAsync", 3, at => at.CanUseSqlFence, AsEffect(isOfTick: false, (frame, body) => frame.Fence.ExecuteAsync(
+            frame.Connection!, frame.Token, frame.Setup.Isolation, (_, transaction, _) => body(frame.In(transaction)))))
+        {
+            Inside = at => at with { Owner = Owner.SqlFence, HasContext = false },
+        },
+        new("fence.ClaimOnceAsync", 15, at => at.CanUseSqlFence && at.HasTick, AsEffect(isOfTick: true, ClaimOnDriverAsync))
+        {
+            Inside = at => at with { Owner = Owner.Application, HasContext = false, IsInTick = true, CommitsOnDriver = true },
+        },
         new("Database.BeginTransactionAsync", 4, at => at.CanBeginOnContext, BeginOnContextAsync)
         {
             Inside = at => at with { Owner = Owner.Application },
@@ -34,29 +44,35 @@ internal static partial class Grammar
         },
     ];
 
-    /// <summary>A transaction that Tenure commits. Each execution of its body is an <see cref="Effect"/>.</summary>
-    private static Rule Owned(string text, Owner owner, bool isTick, Func<Frame, Func<Frame, Task>, Task> execute)
+    /// <summary>A transaction that must have all of its writes or none. Each execution of its body is an <see cref="Effect"/>.</summary>
+    private static Func<Frame, Step, Task> AsEffect(bool isOfTick, Func<Frame, Func<Frame, Task>, Task> execute) => async (frame, step) =>
     {
-        return new(text, (isTick ? 5 : 1) * (owner == Owner.Context ? 6 : 3), Applies, RunAsync)
+        Effect? last = null;
+        await execute(frame, async inside =>
         {
-            Inside = at => at with { Owner = owner, IsInTick = isTick, HasContext = owner == Owner.Context },
-        };
+            last = new(isOfTick);
+            await step.RunBodyAsync(inside with { IsInTransaction = true, Effect = last });
+            last.IsComplete = true;
+        });
+        if (isOfTick) await frame.Trial.Judge.TickSucceededAsync(frame.Place);
+        else last!.IsAcknowledged = true;
+    };
 
-        bool Applies(Situation at) =>
-            (owner == Owner.Context ? at.CanBeginOnContext : at.CanUseSqlFence) && (!isTick || at.Setup.Work == WorkKind.Job);
-
-        async Task RunAsync(Frame frame, Step step)
+    private static Task ClaimOnContextAsync(Frame frame, Func<Frame, Task> body) =>
+        frame.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
         {
-            Effect? last = null;
-            await execute(frame, async inside =>
-            {
-                last = new(isTick);
-                await step.RunBodyAsync(inside with { IsInTransaction = true, Effect = last });
-                last.IsComplete = true;
-            });
-            if (isTick) await frame.Trial.Judge.TickSucceededAsync(frame.Place);
-            else last!.IsAcknowledged = true;
-        }
+            await using IDbContextTransaction transaction = await frame.Database.BeginTransactionAsync(frame.Setup.Isolation);
+            if (!await frame.Database.ClaimOnceAsync(frame.Run.Tick!)) return;
+            await body(frame);
+            await transaction.CommitAsync();
+        });
+
+    private static async Task ClaimOnDriverAsync(Frame frame, Func<Frame, Task> body)
+    {
+        await using DbTransaction transaction = await BeginOnDriverAsync(frame);
+        if (!await frame.Fence.ClaimOnceAsync(transaction, frame.Token, frame.Run.Tick!)) return;
+        await body(frame.In(transaction));
+        await transaction.CommitAsync();
     }
 
     private static Task BeginOnContextAsync(Frame frame, Step step) => frame.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
@@ -76,12 +92,17 @@ internal static partial class Grammar
 
     private static async Task BeginAndCheckAsync(Frame frame, Step step)
     {
-        DbConnection connection = await frame.OpenAsync();
-        if (Limits.MustRaiseByHand(frame)) await frame.Fence.RaiseAsync(connection, frame.Token);
-        await using DbTransaction transaction = await connection.BeginTransactionAsync(frame.Setup.Isolation);
+        await using DbTransaction transaction = await BeginOnDriverAsync(frame);
         await frame.Fence.CheckAsync(transaction, frame.Token);
         await step.RunBodyAsync(frame.In(transaction));
         await transaction.CommitAsync();
+    }
+
+    private static async Task<DbTransaction> BeginOnDriverAsync(Frame frame)
+    {
+        DbConnection connection = await frame.OpenAsync();
+        if (Limits.MustRaiseByHand(frame)) await frame.Fence.RaiseAsync(connection, frame.Token);
+        return await connection.BeginTransactionAsync(frame.Setup.Isolation);
     }
 
     private static async Task EnlistAsync(Frame frame, Step step)

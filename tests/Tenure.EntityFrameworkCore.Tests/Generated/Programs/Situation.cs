@@ -20,7 +20,12 @@ internal sealed record Situation(Setup Setup)
 
     public bool IsInTick { get; init; }
 
+    /// <summary>Whether the application commits the driver's own transaction, which Tenure cannot see.</summary>
+    public bool CommitsOnDriver { get; init; }
+
     public bool HasConnection => Place is not null;
+
+    public bool HasTick => Setup.Work == WorkKind.Job;
 
     public bool IsInTransaction => Owner != Owner.Nobody;
 

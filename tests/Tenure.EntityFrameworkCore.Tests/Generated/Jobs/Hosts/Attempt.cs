@@ -26,9 +26,6 @@ internal sealed class Attempt(JobHost host, Tick tick, FencingToken token, Cance
     /// <summary>Whether Tenure has said that the tick gets no further attempt.</summary>
     public bool IsFinal { get; set; }
 
-    /// <summary>See <see cref="JobLimits.KeepsEarlyCommit"/>.</summary>
-    public bool MayBePartial { get; set; }
-
     public bool IsLastOfHost { get; private set; }
 
     public Exception? Error { get; private set; }
@@ -47,10 +44,11 @@ internal sealed class Attempt(JobHost host, Tick tick, FencingToken token, Cance
 
     public bool HasOneRetriableFault => _faults == 1 && _isRetriable;
 
-    /// <summary>A host also refuses the rerun of a tick that had committed before its refusal.</summary>
-    public bool MustBeRefused => Trial.Job.IsStrict && Trial.Attempts.TakeWhile(other => other != this)
-        .Where(earlier => earlier.Host == host && earlier.Tick.Time == tick.Time && earlier.HasWorked is not null)
-        .Append(this).Any(attempt => attempt.SideWrites.Any(write => !write.IsExempt));
+    /// <summary>Whether an atomic job has tried what cannot be a part of its transaction.</summary>
+    public bool MustBeRefused { get; private set; }
+
+    /// <summary>For an atomic job, continues its filter so that Tenure calls the given method.</summary>
+    public Func<Func<Task>, Task>? RunAtomicAsync { get; init; }
 
     private JobTrial Trial => host.Trial;
 
@@ -84,8 +82,8 @@ internal sealed class Attempt(JobHost host, Tick tick, FencingToken token, Cance
         return true;
     }
 
-    /// <summary>Follows a fault in a commit. Only a tick could show a retry whether that has landed.</summary>
-    public void OnCommitInDoubt() => _isRetriable &= Trial.Job.HasTick;
+    /// <summary>Follows a fault in a commit. Nothing shows a retry of ExecuteFencedAsync whether that has landed.</summary>
+    public void OnCommitInDoubt() => _isRetriable = false;
 
     public void Disturb(bool isTransient)
     {
@@ -111,22 +109,17 @@ internal sealed class Attempt(JobHost host, Tick tick, FencingToken token, Cance
         if (cause == Cancellation.Deposition) AtLoss ??= snapshot;
     }
 
-    public async Task WriteAsideAsync(DbContext context, bool isExempt, Func<int, Task> send)
+    public async Task WriteAsideAsync(SideWrite write, SideWrite.Way way, Func<int, Task> send)
     {
-        bool isFenced = !isExempt && (context is Sales || Trial.Job.Fencing != Fencing.OnlySales);
-        SideWrite write = new(Trial.NextMemo(), context.GetType().Name, isExempt, isFenced);
         SideWrites.Add(write);
-        try
+        if (write.Joins && way == SideWrite.Fenced)
         {
-            await send(write.Number);
-            write.HasReturned = true;
+            MustBeRefused = true;
+            Cutoffs.Add(("refusal", await Trial.Tables.ReadAsync()));
         }
-        catch (Exception exception) when (!IsDisturbed && !isExempt && Trial.Job.IsStrict)
-        {
-            if (exception.GetBaseException() is not InvalidOperationException) Trial.Report("strict", $"{exception}");
-            Cutoffs.Add(("strict", await Trial.Tables.ReadAsync()));
-            throw;
-        }
+
+        await send(write.Number);
+        write.HasReturned = true;
     }
 
     public void Note(string text, Exception? exception = null) => Trial.Note(

@@ -7,8 +7,8 @@ namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
 internal enum Hook { Saved, Committing, Committed }
 
-/// <summary>An application's usual interceptors: it audits saves, tags queries, and sets up sessions.</summary>
-internal sealed class Auditor : SaveChangesInterceptor, IDbCommandInterceptor, IDbConnectionInterceptor
+/// <summary>An application's usual interceptors: it audits saves, and tags queries.</summary>
+internal sealed class Auditor : SaveChangesInterceptor, IDbCommandInterceptor
 {
     public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
@@ -27,8 +27,12 @@ internal sealed class Auditor : SaveChangesInterceptor, IDbCommandInterceptor, I
         result.CommandText = $"-- billing\n{result.CommandText}";
         return result;
     }
+}
 
-    public Task ConnectionOpenedAsync(
+/// <summary>An atomic job's contexts share one session, so all of them need it or none.</summary>
+internal sealed class SessionSetup : DbConnectionInterceptor
+{
+    public override Task ConnectionOpenedAsync(
         DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default) =>
         connection.ExecuteAsync("SELECT 1");
 }

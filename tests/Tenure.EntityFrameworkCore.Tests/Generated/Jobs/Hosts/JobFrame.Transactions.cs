@@ -1,4 +1,3 @@
-using System.Data;
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore.Storage;
 
@@ -7,8 +6,6 @@ namespace Tenure.EntityFrameworkCore.Tests.Generated;
 // The forms of the tick's transaction. Each returns false if the tick was done already.
 internal sealed partial class JobFrame
 {
-    private IsolationLevel Level => job.Isolation ?? IsolationLevel.Unspecified;
-
     private Tick Tick => attempt!.Tick;
 
     private SqlFence Fence => services.GetRequiredService<SqlFence>();
@@ -20,7 +17,7 @@ internal sealed partial class JobFrame
             return await TransactAsync();
         }
         catch (Exception exception) when (
-            job.Has(Habits.CallsAgain) && job.Form == Form.ExecuteOnce && attempt is not null)
+            job.Has(Habits.CallsAgain) && job.Form == Form.ClaimOnce && attempt is not null)
         {
             attempt.Note("calls again after", exception);
             return await TransactAsync();
@@ -37,26 +34,34 @@ internal sealed partial class JobFrame
         }),
         _ when attempt is null => BeginOnContextAsync(),
         Form.ClaimOnce => BeginOnContextAsync(),
-        Form.ExecuteOnce when job.Isolation is null =>
-            Database.ExecuteOnceAsync(Tick, _ => RunInsideAsync(saves: false), Token),
-        Form.ExecuteOnce => Database.ExecuteOnceAsync(Tick, _ => RunInsideAsync(saves: false), Level, Token),
+        Form.Atomic => RunAtomicAsync(),
         Form.ExecuteFenced => ExecuteFencedAsync(),
-        Form.FenceExecuteOnce => Fence.ExecuteOnceAsync(
-            Connection, attempt.Token, Tick, Level, (_, transaction, _) => EnlistAsync(transaction), Token),
         _ => BeginOnDriverAsync(attempt.Token),
     };
 
+    /// <summary>Tenure saves the contexts of the job's scope.</summary>
+    private async Task<bool> RunAtomicAsync()
+    {
+        bool isCalled = false;
+        await attempt!.RunAtomicAsync!(() =>
+        {
+            isCalled = true;
+            return RunAsync(Phase.Inside);
+        });
+        return isCalled;
+    }
+
     private async Task<bool> ExecuteFencedAsync()
     {
-        await Database.ExecuteFencedAsync(_ => RunInsideAsync(saves: true), Level, Token);
+        await Database.ExecuteFencedAsync(_ => RunInsideAsync(), job.Isolation, Token);
         return true;
     }
 
     private async Task<bool> BeginOnContextAsync()
     {
-        await using IDbContextTransaction transaction = await Database.BeginTransactionAsync(Level, Token);
+        await using IDbContextTransaction transaction = await Database.BeginTransactionAsync(job.Isolation, Token);
         if (attempt is not null && !await Database.ClaimOnceAsync(Tick, Token)) return false;
-        await RunInsideAsync(saves: true);
+        await RunInsideAsync();
         await transaction.CommitAsync(Token);
         return true;
     }
@@ -66,13 +71,9 @@ internal sealed partial class JobFrame
         await Database.OpenConnectionAsync(Token);
         try
         {
-            bool claims = job.Form == Form.FenceClaimOnce;
-            await using DbTransaction? transaction = claims
-                ? await Connection.BeginTransactionAsync(Level, Token)
-                : await Fence.BeginOnceAsync(Connection, token, Tick, Level, Token);
-            if (transaction is null) return false;
-            if (claims && !await Fence.ClaimOnceAsync(transaction, token, Tick, Token)) return false;
-            await EnlistAsync(transaction);
+            await using DbTransaction transaction = await Connection.BeginTransactionAsync(job.Isolation, Token);
+            if (!await Fence.ClaimOnceAsync(transaction, token, Tick, Token)) return false;
+            await using (await Database.UseTransactionAsync(transaction, Token)) await RunInsideAsync();
             await transaction.CommitAsync(Token);
             return true;
         }
@@ -80,11 +81,5 @@ internal sealed partial class JobFrame
         {
             await Database.CloseConnectionAsync();
         }
-    }
-
-    private async Task EnlistAsync(DbTransaction transaction)
-    {
-        await using IDbContextTransaction? used = await Database.UseTransactionAsync(transaction, Token);
-        await RunInsideAsync(saves: true);
     }
 }

@@ -20,11 +20,15 @@ internal sealed partial class JobFrame(JobApplication job, int trialNumber, ISer
 
     public Sales Sales { get; } = services.GetRequiredService<Sales>();
 
+    /// <summary>Null in an atomic job, whose contexts and connections join by themselves.</summary>
     public DbTransaction? Transaction { get; private set; }
 
     public DatabaseFacade Database => Sales.Database;
 
     public DbConnection Connection => Database.GetDbConnection();
+
+    /// <summary>An atomic job's own code sees only a wrapper.</summary>
+    public DbConnection DriverConnection => (Connection as WorkConnection)?.Driver ?? Connection;
 
     public DbSet<Payment> Payments => Sales.Set<Payment>();
 
@@ -77,29 +81,30 @@ internal sealed partial class JobFrame(JobApplication job, int trialNumber, ISer
     public Accounting JoinedAccounting()
     {
         Accounting accounting = services.GetRequiredService<Accounting>();
-        if (Transaction is not null) _joined ??= Join(accounting);
+        _joined ??= Join(accounting);
         return accounting;
     }
 
     public IDbContextTransaction? Join(DbContext context)
     {
+        if (Transaction is null) return null;
         if (context.Database.GetDbConnection() != Connection) context.Database.SetDbConnection(Connection);
         return context.Database.UseTransaction(Transaction);
     }
 
-    public async Task SaveAsync(bool includesSales)
+    public async Task SaveAsync()
     {
-        if (_joined is not null) await JoinedAccounting().SaveChangesAsync(Token);
-        if (includesSales) await Sales.SaveChangesAsync(Token);
+        if (_joined is not null || job.IsAtomic) await JoinedAccounting().SaveChangesAsync(Token);
+        await Sales.SaveChangesAsync(Token);
     }
 
-    private async Task RunInsideAsync(bool saves)
+    private async Task RunInsideAsync()
     {
         Transaction = Database.CurrentTransaction!.GetDbTransaction();
         try
         {
             await RunAsync(Phase.Inside);
-            await SaveAsync(includesSales: saves);
+            await SaveAsync();
         }
         finally
         {

@@ -11,7 +11,7 @@ internal enum Cancellation { Timeout, Stop, Deposition }
 /// <summary>A host of the job. Like a <see cref="Replica"/>, it never learns of its successor.</summary>
 internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposable
 {
-    private const string NameInSet = "billing";
+    private const string JobName = "billing";
 
     private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(7);
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromMinutes(2);
@@ -23,6 +23,7 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
     private readonly Channel<(bool HasSucceeded, bool IsFinal)> _results = Channel.CreateUnbounded<(bool, bool)>();
     private IHost? _host;
     private Task? _stopped;
+    private Func<Task>? _atomicMethod;
 
     public JobTrial Trial => trial;
 
@@ -37,8 +38,7 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
 
     public ConcurrentQueue<string> Warnings { get; } = [];
 
-    private ScheduledJob Scheduled =>
-        _host!.Services.GetService<JobSet>()?.GetJob(NameInSet) ?? _host.Services.GetRequiredService<ScheduledJob>();
+    private ScheduledJob Scheduled => _host!.Services.GetRequiredService<JobSet>().GetJob(JobName);
 
     /// <summary>Starts the host, and requests the first tick.</summary>
     public async Task StartAsync()
@@ -47,9 +47,9 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
         builder.Logging.AddProvider(new TrialLog(LogLevel.Information, OnEvent));
         builder.Logging.AddProvider(new TrialLog(LogLevel.Warning, OnWarning));
         builder.Services.AddSingleton<TimeProvider>(_calendar).UseInMemoryElections(new(_clock));
-        if (_job.Has(Habits.ElectionFirst)) AddElection(builder.Services);
+        if (_job.Has(Habits.TenureFirst)) AddTenure(builder.Services);
         AddContexts(builder.Services);
-        if (!_job.Has(Habits.ElectionFirst)) AddElection(builder.Services);
+        if (!_job.Has(Habits.TenureFirst)) AddTenure(builder.Services);
         _host = builder.Build();
         await _host.StartAsync();
         await Eventually.IsTrueAsync("the job exists", async token => await Scheduled.GetStatusAsync(token) != null);
@@ -107,8 +107,11 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
         services.AddSingleton<IDbContextFactory<Sales>>(provider =>
             new PooledDbContextFactory<Sales>(provider.GetRequiredService<DbContextOptions<Sales>>()));
 
-        void Configure(DbContextOptionsBuilder options) => trial.Lane.Server.Configure(
-            TestContext.AllowMany(options), Endpoint.ConnectionString, _job.Has(Habits.Retries));
+        void Configure(DbContextOptionsBuilder options)
+        {
+            trial.Lane.Server.Configure(TestContext.AllowMany(options), Endpoint.ConnectionString, _job.Has(Habits.Retries));
+            if (_job.Has(Habits.Interceptors)) options.AddInterceptors(new SessionSetup());
+        }
 
         void ConfigureSales(DbContextOptionsBuilder options)
         {
@@ -118,21 +121,18 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
         }
     }
 
-    private void AddElection(IServiceCollection services)
+    private void AddTenure(IServiceCollection services)
     {
-        LeaderElectionBuilder election = _job.Has(Habits.JobSet)
-            ? services.AddJobs(Lane.Election).Add(NameInSet, Schedule.Never, WorkAsync, ConfigureJob)
-            : services.AddLeaderElection(Lane.Election).RunOnSchedule(Schedule.Never, WorkAsync, ConfigureJob);
-        election.Configure(options =>
+        TenureBuilder tenure = services.AddTenure<Sales>(Lane.Election).ConfigureElections(election => election.Configure(options =>
         {
             Candidates.Configure(options, trial.Number, isSuccessor);
             options.DrainTimeout = DrainTimeout;
-        });
-        if (_job.Fencing == Fencing.Database) election.FenceDatabase<Sales>();
-        else election.FenceDbContext<Sales>();
-        if (_job.Fencing == Fencing.EachContext) election.FenceDbContext<Accounting>();
-        if (_job.UsesSqlFence) election.WithSqlFence(_ => Endpoint.Source);
-        if (_job.IsStrict) election.WithStrictFencing();
+        }));
+        if (_job.Has(Habits.NamesBothContexts)) services.AddTenure<Accounting>(Lane.Election);
+        if (_job.IsAtomic)
+            tenure.AddFilter(FilterAsync).AddAtomicJob<Sales>(JobName, Schedule.Never, (_, _, _) => _atomicMethod!(), ConfigureJob);
+        else
+            tenure.AddJob<IServiceProvider>(JobName, Schedule.Never, RunPlainAsync, ConfigureJob);
     }
 
     private void ConfigureJob(ScheduleOptions options)
@@ -142,11 +142,25 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
         options.Timeout = RunTimeout;
     }
 
-    private async Task WorkAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    private Task RunPlainAsync(IServiceProvider services, Tick tick, CancellationToken lost) =>
+        WorkAsync(services, new(this, tick, Leadership.Current!.Token, lost));
+
+    private Task FilterAsync(RunFilterContext run, RunFilterDelegate next)
+    {
+        Attempt attempt = new(this, run.Tick!, Leadership.Current!.Token, run.CancellationToken) { RunAtomicAsync = CallAsync };
+        return WorkAsync(run.Services, attempt);
+
+        Task CallAsync(Func<Task> method)
+        {
+            _atomicMethod = method;
+            return next(run);
+        }
+    }
+
+    private async Task WorkAsync(IServiceProvider services, Attempt attempt)
     {
         if (IsRetired) return;
         if (isSuccessor) await trial.WaitForFormerAsync();
-        Attempt attempt = new(this, tick, leadership.Token, lost);
         _attempts.Writer.TryWrite(attempt);
         await attempt.RunAsync(services);
     }
@@ -161,7 +175,8 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
     {
         trial.Note($"log: {text}");
         bool explainsFault = id.Name == "DelegateNotRetried" && trial.UsedFaults.Count > 0;
-        bool explainsRead = id.Name == "ReadMissesWrites" && _job.Statements.Any(each => each.Text == "a handler reads in its own scope");
+        bool explainsRead = id.Name == "ReadMissesWrites" && !_job.IsAtomic
+            && _job.Statements.Any(each => each.Text == "a handler reads in its own scope");
         if (category == "Tenure.Dependencies" && !explainsFault && !explainsRead) Warnings.Enqueue(text);
     }
 }

@@ -2,13 +2,11 @@ using System.Data;
 
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
-/// <summary>A position relative to the tick's transaction.</summary>
+/// <summary>A position relative to the tick's transaction. Only a filter of an atomic job runs before and after it.</summary>
 internal enum Phase { Before, Inside, After }
 
 /// <summary>How the job begins its transaction.</summary>
-internal enum Form { ExecuteOnce, ClaimOnce, ExecuteFenced, FenceExecuteOnce, FenceBeginOnce, FenceClaimOnce }
-
-internal enum Fencing { Database, EachContext, OnlySales }
+internal enum Form { Atomic, ClaimOnce, FenceClaimOnce, ExecuteFenced }
 
 /// <summary>What an operator requests after the first tick.</summary>
 internal enum Sequel { None, Rerun, NextTick, NextTickAndRerun }
@@ -18,10 +16,10 @@ internal enum Habits
 {
     None = 0,
     Retries = 1,
-    JobSet = 2,
+    NamesBothContexts = 2,
     Pool = 4,
     Interceptors = 8,
-    ElectionFirst = 16,
+    TenureFirst = 16,
     OmitsToken = 32,
     ReturnsOnLost = 64,
     IgnoresErrors = 128,
@@ -39,11 +37,10 @@ internal enum Traits
 
     /// <summary>With this statement, Tenure need not repeat the delegate in place.</summary>
     MayPreventRetry = 2,
-    BypassesContext = 4,
-    NeedsHooks = 8,
+    NeedsHooks = 4,
 
     /// <summary>Changes nothing of the tick's effect, so the oracle omits it.</summary>
-    Aside = 16,
+    Aside = 8,
 }
 
 internal sealed record Statement(string Text, Func<JobFrame, Task> RunAsync, Traits Traits = Traits.None)
@@ -58,12 +55,7 @@ internal sealed record Statement(string Text, Func<JobFrame, Task> RunAsync, Tra
 /// <summary>A generated application with one job.</summary>
 internal sealed record JobApplication(int Seed, Engine Engine, Form Form, Habits Habits)
 {
-    public required bool IsStrict { get; init; }
-
-    public required Fencing Fencing { get; init; }
-
-    /// <summary>Null if the job omits the argument.</summary>
-    public required IsolationLevel? Isolation { get; init; }
+    public required IsolationLevel Isolation { get; init; }
 
     public required int Attempts { get; init; }
 
@@ -75,19 +67,16 @@ internal sealed record JobApplication(int Seed, Engine Engine, Form Form, Habits
 
     public bool HasTick => Form != Form.ExecuteFenced;
 
-    public bool HasDelegateOfContext => Form is Form.ExecuteOnce or Form.ExecuteFenced;
+    public bool IsAtomic => Form == Form.Atomic;
 
-    public bool CommitsOnDriver => Form is Form.FenceBeginOnce or Form.FenceClaimOnce;
-
-    public bool UsesSqlFence => CommitsOnDriver || Form == Form.FenceExecuteOnce;
+    public bool CommitsOnDriver => Form == Form.FenceClaimOnce;
 
     public bool Has(Habits habit) => Habits.HasFlag(habit);
 
     public bool Has(Traits any) => Statements.Any(statement => statement.Has(any));
 
     public override string ToString() =>
-        $"Seed {Seed}: {Engine}, {Form}({Isolation}), {(IsStrict ? "strict" : "not strict")}, fences {Fencing}, "
-        + $"{Attempts} attempts, then {Sequel}; habits: {Habits}\n"
+        $"Seed {Seed}: {Engine}, {Form}({Isolation}), {Attempts} attempts, then {Sequel}; habits: {Habits}\n"
         + (Deployment is null ? "" : $"    {Deployment}\n")
         + string.Concat(Statements.Select(statement => $"    {statement}\n"));
 }

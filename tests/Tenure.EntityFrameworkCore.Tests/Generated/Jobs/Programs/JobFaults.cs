@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using System.Transactions;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
@@ -17,8 +18,8 @@ internal static partial class JobFaults
     /// <summary>A stand-in for a lost connection on SQLite, which has no network.</summary>
     public static Statement Close { get; } = Fault("CLOSE the connection", async frame =>
     {
-        await frame.Connection.CloseAsync();
-        if (!JobLimits.MayContinueAfterClose(frame.Job)) throw new IOException(Injected);
+        await frame.DriverConnection.CloseAsync();
+        if (!JobLimits.MayIgnoreErrors(frame.Job)) throw new IOException(Injected);
     });
 
     public static Statement Takeover { get; } = Fault("PAUSE, and a takeover", frame => frame.Attempt!.PauseAsync());
@@ -43,13 +44,6 @@ internal static partial class JobFaults
 
     public static Statement Rollback { get; } = Fault("roll back", frame => frame.Database.RollbackTransactionAsync());
 
-    public static Statement CommitOnDriver { get; } = Fault("commit on the driver, and fail", async frame =>
-    {
-        frame.Attempt!.MayBePartial = JobLimits.KeepsEarlyCommit(frame.Job);
-        await Record.ExceptionAsync(() => frame.Transaction!.CommitAsync());
-        throw new FormatException(Injected);
-    });
-
     /// <summary>Tenure cannot fence it, and so must refuse it.</summary>
     public static Statement AmbientTransaction { get; } = Fault("write in a TransactionScope", async frame =>
     {
@@ -58,11 +52,13 @@ internal static partial class JobFaults
         scope.Complete();
     });
 
-    public static Statement SecondTransaction { get; } = Fault("use the tick again", async frame =>
-    {
-        await frame.Database.ExecuteOnceAsync(frame.Attempt!.Tick, async _ => frame.Sales.Add(new Payment()));
-        frame.Attempt.Host.Trial.Report("lost-write", "A second transaction of the tick was not refused.");
-    });
+    public static Statement SecondTransaction { get; } = Fault("claim the tick again", frame =>
+        frame.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using IDbContextTransaction transaction = await frame.Database.BeginTransactionAsync();
+            await frame.Database.ClaimOnceAsync(frame.Attempt!.Tick);
+            frame.Attempt.Host.Trial.Report("lost-write", "A second transaction of the tick was not refused.");
+        }));
 
     /// <summary>Delays a fault until an event of EF Core, which may come after the end of the delegate.</summary>
     public static Statement At(Hook hook, Statement fault) => new(

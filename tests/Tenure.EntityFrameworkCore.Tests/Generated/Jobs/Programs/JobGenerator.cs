@@ -27,26 +27,23 @@ internal sealed class JobGenerator : SeededChoices
 
     private JobApplication NextSetup(int seed)
     {
-        Form form = _theme == Theme.Retry
-            ? OneIn(6) ? Form.ExecuteFenced : Form.ExecuteOnce
-            : Pick([Form.ExecuteOnce, Form.ExecuteOnce, Form.ExecuteOnce, Form.ClaimOnce, .. Enum.GetValues<Form>()]);
+        Form form = Pick([Form.Atomic, Form.Atomic, Form.ClaimOnce, .. Enum.GetValues<Form>()]);
+        if (_theme == Theme.Retry && OneIn(2)) form = Form.ExecuteFenced;
         Habits habits = Enum.GetValues<Habits>().Where(_ => OneIn(3)).Aggregate(Habits.None, (all, one) => all | one);
         if (_theme == Theme.Retry) habits |= OneIn(6) ? Habits.CallsAgain : Habits.Retries;
         if (_theme == Theme.Cancellation && !OneIn(3)) habits |= Habits.OmitsToken | Habits.ReturnsOnLost;
         if (_theme is Theme.Loss or Theme.SideWrite or Theme.Mistake && OneIn(3)) habits |= Habits.IgnoresErrors;
         JobApplication job = new(seed, EngineOf(seed), form, habits)
         {
-            IsStrict = _theme == Theme.Takeover ? OneIn(3) : !OneIn(3),
-            Fencing = Pick([Fencing.Database, .. Enum.GetValues<Fencing>()]),
-            Isolation = OneIn(3)
+            Isolation = form != Form.Atomic && OneIn(3)
                 ? Pick(IsolationLevel.ReadCommitted, IsolationLevel.RepeatableRead, IsolationLevel.Serializable)
-                : null,
+                : IsolationLevel.Unspecified,
             Attempts = Pick(1, 2, 3),
             Sequel = OneIn(2) ? Sequel.None : Pick(Enum.GetValues<Sequel>()),
         };
 
         // EF Core refuses to join a transaction outside its retrying strategy.
-        return job.UsesSqlFence ? job with { Habits = habits & ~Habits.Retries } : job;
+        return job.CommitsOnDriver ? job with { Habits = habits & ~Habits.Retries } : job;
     }
 
     private JobApplication NextApplication()
@@ -54,32 +51,30 @@ internal sealed class JobGenerator : SeededChoices
         AddSoundProgram();
         if (_theme != Theme.SideWrite || OneIn(2)) AddFault(_theme);
         if (OneIn(3)) AddFault(OneIn(2) ? _theme : Pick(Enum.GetValues<Theme>()));
-        bool mayWriteLate = _theme is Theme.Takeover or Theme.Cancellation && !_job.IsStrict;
+        bool mayWriteLate = _theme is Theme.Takeover or Theme.Cancellation;
         if (_job.HasTick && (_theme == Theme.SideWrite || mayWriteLate || OneIn(12))) Repeat(1, 2, AddSideWrite);
         if (_job.Engine == Engine.Postgres && OneIn(10)) Insert(Statements.LeaveSchema, Phase.Inside, isLast: true);
         Deployment? deployment = OneIn(6) ? NextDeployment() : null;
-        if (JobLimits.MayWriteFencedBeforeTick(_job) && OneIn(10))
+        if (_job.HasTick && OneIn(10))
             Insert(SideWrite.By(Writer.Handler, SideWrite.Fenced, isUnfenced: false), Phase.Before);
         return _job with { Statements = _statements, Deployment = deployment };
     }
 
     private void AddSoundProgram()
     {
-        bool mayJoin = _job.Fencing != Fencing.OnlySales;
         Repeat(1, OneIn(3) ? 3 : 1, () =>
         {
             Subject subject = Pick([Subject.Counters, .. Subject.All]);
-            if (subject == Subject.Accounts && !mayJoin) subject = Subject.Counters;
             if (!OneIn(4)) Insert(subject.Read, Phase.Before);
             Repeat(1, 2, () => Insert(Pick(subject.Changes), Phase.Inside));
         });
         Repeat(0, 3, () => Insert(Pick(Statements.Writes), Phase.Inside));
         if (OneIn(2)) Insert(Statements.Save, Phase.Inside);
         if (OneIn(2)) Insert(Pick(Statements.Reads), NextPhase());
-        if (mayJoin && OneIn(6)) Insert(Pick(Statements.Joins), Phase.Inside);
+        if (OneIn(6)) Insert(Pick(Statements.Joins), Phase.Inside);
         if (OneIn(10)) Insert(Statements.WriteWithoutToken, Phase.After);
         if (OneIn(10)) Insert(Statements.FailUnfenced, Phase.Before);
-        if (OneIn(10)) Insert(Statements.AppendLog, Phase.Inside);
+        if (!_job.IsAtomic && OneIn(6)) Insert(Statements.AppendLog, Phase.Inside);
     }
 
     private void AddSideWrite()
@@ -90,12 +85,11 @@ internal sealed class JobGenerator : SeededChoices
         Statement? fault = _statements.Find(statement => statement.Has(Traits.Fault));
         bool followsFault = fault is not null && _theme != Theme.SideWrite;
         Phase phase = followsFault ? fault!.Phase : NextPhase();
-        bool wouldBlock = JobLimits.BlocksOtherWriters(_job, phase) && (isExempt || !_job.IsStrict);
+        bool wouldBlock = JobLimits.BlocksOtherWriters(_job, phase) && (writer == Writer.Request || !_job.IsAtomic);
         if (wouldBlock || (writer == Writer.Job && phase == Phase.Inside)) phase = Pick(Phase.Before, Phase.After);
-        bool mayBeFenced = !isExempt && phase != Phase.Before && writer != Writer.OtherModule;
-        SideWrite.Way[] ways =
-            JobLimits.BlocksOtherWriters(_job, phase) ? SideWrite.Ways : [.. SideWrite.Ways, SideWrite.InTransaction];
-        SideWrite.Way way = mayBeFenced && OneIn(5) ? SideWrite.Fenced : Pick(ways);
+        bool mayBeFenced = !isExempt && phase != Phase.Before;
+        SideWrite.Way way =
+            mayBeFenced && OneIn(_job.IsAtomic ? 3 : 5) ? SideWrite.Fenced : Pick([.. SideWrite.Ways, SideWrite.InTransaction]);
         if (_job.Engine != Engine.Sqlite && OneIn(5)) way = Pick(SideWrite.Functions);
 
         // The job's own SaveChanges would also save that change, which the oracle never makes.
@@ -140,11 +134,9 @@ internal sealed class JobGenerator : SeededChoices
         yield return (_job.Engine == Engine.Postgres ? InScope() : JobFaults.AmbientTransaction, Phase.After);
         if (_statements.Contains(Subject.Counters.Read)) yield return (JobFaults.Conflict, Phase.Before);
         if (_job.HasTick) yield return (JobFaults.SecondTransaction, Phase.After);
-        if (_job.Form == Form.ExecuteOnce) yield return (JobFaults.UnsavedChange, Phase.Before);
+        if (_job.Form == Form.ClaimOnce && !_job.Has(Habits.Retries)) yield return (JobFaults.UnsavedChange, Phase.Before);
         if (!_job.CommitsOnDriver) yield return (JobFaults.FailedStatement, Phase.Inside);
-        if (_job.Form is Form.ExecuteOnce or Form.FenceExecuteOnce)
-            yield return (JobFaults.CommitOnDriver, Phase.Inside);
-        if (!_job.HasDelegateOfContext) yield break;
+        if (_job.Form != Form.ExecuteFenced) yield break;
         yield return (JobFaults.Commit, Phase.Inside);
         yield return (JobFaults.Rollback, Phase.Inside);
     }

@@ -3,15 +3,15 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
-/// <summary>Who writes outside the tick's transaction.</summary>
+/// <summary>Who writes beside the job's own statements.</summary>
 internal enum Writer { Job, Handler, HandlerInCallback, OtherModule, OwnPool, Request }
 
-/// <summary>One attempt to write outside the tick's transaction. If it commits, a memo has its number.</summary>
+/// <summary>One attempt to write beside the job's own statements. If it commits, a memo has its number.</summary>
 /// <param name="Number">Unique in the trial.</param>
 /// <param name="Context">The name that a warning must have.</param>
 /// <param name="IsExempt">Whether it is a request's, or inside ExecuteUnfencedAsync.</param>
-/// <param name="IsFenced">Whether a former leader must be refused.</param>
-internal sealed record SideWrite(int Number, string Context, bool IsExempt, bool IsFenced)
+/// <param name="Joins">Whether it must be a part of an atomic job's transaction.</param>
+internal sealed record SideWrite(int Number, string Context, bool IsExempt, bool Joins)
 {
     public static Way[] Ways { get; } =
     [
@@ -43,7 +43,7 @@ internal sealed record SideWrite(int Number, string Context, bool IsExempt, bool
             scope.Complete();
         }));
 
-    /// <summary>Before the tick's transaction, Tenure cannot know that the run will have one.</summary>
+    /// <summary>It needs a transaction of its own, so an atomic job must refuse it.</summary>
     public static Way Fenced { get; } = new("ExecuteFencedAsync", (context, number) =>
         context.Database.ExecuteFencedAsync(token => context.Database.ExecuteSqlRawAsync(Insert(number), token)));
 
@@ -77,9 +77,15 @@ internal sealed record SideWrite(int Number, string Context, bool IsExempt, bool
             };
 
             Task SendAsync(DbContext context) =>
-                attempt.WriteAsideAsync(context, isUnfenced || writer == Writer.Request, number => isUnfenced
+                attempt.WriteAsideAsync(NewWrite(context), way, number => isUnfenced
                     ? context.Database.ExecuteUnfencedAsync(_ => way.SendAsync(context, number))
                     : way.SendAsync(context, number));
+
+            SideWrite NewWrite(DbContext context) => new(
+                attempt.Host.Trial.NextMemo(),
+                context.GetType().Name,
+                IsExempt: isUnfenced || writer == Writer.Request,
+                Joins: frame.Job.IsAtomic && attempt.IsInCall && writer != Writer.Request);
         }
     }
 

@@ -61,16 +61,15 @@ internal static class Statements
             await frame.Database.ExecuteSqlRawAsync(Update, frame.Token);
             await frame.Database.ExecuteSqlRawAsync("ROLLBACK TO SAVEPOINT own", frame.Token);
         }),
-        new("Dapper", frame => frame.ExecuteOnDriverAsync(Update), Traits.BypassesContext),
-        new("Dapper on the guarded table", frame =>
-            frame.ExecuteOnDriverAsync(frame.InsertShipment), Traits.BypassesContext),
+        new("Dapper", frame => frame.ExecuteOnDriverAsync(Update)),
+        new("Dapper on the guarded table", frame => frame.ExecuteOnDriverAsync(frame.InsertShipment)),
         new("ADO.NET", async frame =>
         {
             await using DbCommand command = frame.Connection.CreateCommand();
             command.CommandText = Insert;
             command.Transaction = frame.Transaction;
             await command.ExecuteNonQueryAsync(frame.Token);
-        }, Traits.BypassesContext),
+        }),
     ];
 
     /// <summary>These join the transaction with a second context.</summary>
@@ -93,12 +92,12 @@ internal static class Statements
         if (frame.Attempt is not { } attempt) return;
         await new SqlFence(attempt.Tick.Job)
             .AppendLogAsync(frame.Transaction!, attempt.Token, BitConverter.GetBytes(frame.TrialNumber), frame.Token);
-    }, Traits.BypassesContext);
+    });
 
     /// <summary>Only Tenure's own statements can follow it.</summary>
     public static Statement LeaveSchema { get; } = new("save, and set another search_path", async frame =>
     {
-        await frame.SaveAsync(includesSales: true);
+        await frame.SaveAsync();
         await frame.Database.ExecuteSqlRawAsync("SET LOCAL search_path = pg_catalog", frame.Token);
     });
 
