@@ -1,42 +1,43 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Tenure.Contract;
 
-/// <summary>The hosted services of one replica of a job or a job set, with the coordinator's candidate.</summary>
-internal sealed class JobReplica : ILoggerProvider, ILogger
+/// <summary>The hosted services of one replica of an application without a database, with the coordinator's candidates.</summary>
+internal sealed class JobReplica : IDisposable
 {
     private readonly ServiceProvider _services;
 
-    public JobReplica(LeaderElection candidate, TimeProvider clock, Action<LeaderElectionBuilder> addJob)
+    /// <param name="name">The application's name.</param>
+    /// <param name="createCandidate">Gets the name of an election.</param>
+    /// <param name="clock">The clock of the ticks.</param>
+    /// <param name="add">Adds the application's work.</param>
+    public JobReplica(string name, Func<string, LeaderElection> createCandidate, TimeProvider clock, Action<TenureBuilder> add)
     {
         ServiceCollection services = new();
-        addJob(services.AddLeaderElection(candidate.Name));
-        services.AddKeyedSingleton<ILeaderElection>(candidate.Name, candidate);
-        _services = services.AddSingleton(clock).AddSingleton<ILoggerProvider>(this).BuildServiceProvider();
+        add(services.AddTenure(name).WithoutDatabase(election =>
+        {
+            LeaderElection candidate = createCandidate(election.Name);
+            election.UseBuiltInBackend((_, _) => candidate.Backend);
+            services.AddKeyedSingleton<ILeaderElection>(election.Name, candidate);
+        }));
+        _services = services.AddSingleton(clock).BuildServiceProvider();
     }
 
-    /// <summary>The exceptions that the host has logged.</summary>
-    public ConcurrentQueue<Exception> Errors { get; } = [];
+    public async Task StartAsync()
+    {
+        IHostedService[] all = [.. _services.GetServices<IHostedService>()];
+        foreach (IHostedLifecycleService service in all.OfType<IHostedLifecycleService>()) await service.StartingAsync(default);
+        await Task.WhenAll(all.Select(service => service.StartAsync(default)));
+    }
 
-    public Task StartAsync() => Task.WhenAll(_services.GetServices<IHostedService>().Select(service => service.StartAsync(default)));
-
-    /// <summary>Returns when the present run has ended, and the candidate has resigned.</summary>
+    /// <summary>Returns when the present runs have ended, and the candidates have resigned.</summary>
     public Task StopAsync() => Task.WhenAll(_services.GetServices<IHostedService>().Select(service => service.StopAsync(default)));
 
+    public async Task<bool> ReportsAsync(string words) =>
+        (await _services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries.Values
+        .Any(check => check.Description?.Contains(words, StringComparison.Ordinal) == true);
+
     public void Dispose() => _services.Dispose();
-
-    ILogger ILoggerProvider.CreateLogger(string categoryName) => this;
-
-    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
-
-    bool ILogger.IsEnabled(LogLevel logLevel) => true;
-
-    void ILogger.Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-    {
-        if (exception is not null) Errors.Enqueue(exception);
-    }
 }

@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.Contract;
 
 /// <summary>
-/// The contract of <c>RunOnSchedule</c> and <c>AddJobs</c>. Inherit it if your backend offers records. The ticks follow
+/// The contract of <c>AddTenure</c> with <c>WithoutDatabase</c>. Inherit it if your backend offers records. The ticks follow
 /// a manual clock, and leaders resign, so the tests wait only for the service. If it is polled, choose a short interval.
 /// </summary>
 public abstract partial class ScheduleContract : ElectionTestBase
@@ -24,6 +23,8 @@ public abstract partial class ScheduleContract : ElectionTestBase
 
     /// <summary>No test waits for a lease to expire, and none expects that.</summary>
     protected override TimeSpan Lease => TimeSpan.FromSeconds(20);
+
+    private string Application => $"app-{Election}";
 
     /// <summary>The planned instants of all starts, in hours since midnight.</summary>
     private double[] StartedHours => [.. _starts.Select(start => (start.Tick.Time - Midnight).TotalHours)];
@@ -82,15 +83,17 @@ public abstract partial class ScheduleContract : ElectionTestBase
     public async Task An_interrupted_tick_is_reported_and_only_attempts_repeat_it(int attempts)
     {
         using SemaphoreSlim stall = new(0);
-        await StartAsync("a", configure: job => job.Attempts = attempts, work: async leadership =>
+        await StartAsync("a", configure: job => job.Attempts = attempts, work: async (_, _) =>
         {
-            await leadership.ResignAsync();
-            await stall.WaitAsync(Deadline);
+            await Leadership.Current!.ResignAsync(CancellationToken.None);
+            await stall.WaitAsync(Deadline, CancellationToken.None);
         });
         await IdleUntilAsync(1);
-        await StartAsync("b", configure: job => job.Attempts = attempts);
+        _clock.MoveTo(At(1));
+        await StartsAsync(1);
 
-        await PassAsync(1, next: 2);
+        await StartAsync("b", configure: job => job.Attempts = attempts);
+        await IdleUntilAsync(2);
         stall.Release(); // The late result must not replace the successor's.
         await StopAsync("a");
         await PassAsync(2, next: 3);
@@ -127,15 +130,15 @@ public abstract partial class ScheduleContract : ElectionTestBase
     {
         await StartAsync("a");
         await IdleUntilAsync(1);
-        await StartAsync("b", "*/15 * * * *");
+        await StopAsync("a");
         _clock.MoveTo(At(0.6));
 
-        await StopAsync("a");
+        await StartAsync("b", "*/15 * * * *");
         (await IdleUntilAsync(0.75)).Expression.ShouldBe("*/15 * * * *");
         await PassAsync(0.75, next: 1);
         await PassAsync(1, next: 1.25);
-        await StartAsync("c"); // The deployment is rolled back.
         await StopAsync("b");
+        await StartAsync("c"); // The deployment is rolled back.
         await IdleUntilAsync(2);
 
         StartedHours.ShouldBe([0.75, 1]);
@@ -151,8 +154,7 @@ public abstract partial class ScheduleContract : ElectionTestBase
 
         JobReplica replica = await StartAsync("a");
 
-        await UntilAsync("the leader's error", () => Task.FromResult(
-            replica.Errors.Any(error => error.Message.Contains(problem, StringComparison.Ordinal))));
+        await UntilAsync("the health check's problem", () => replica.ReportsAsync(problem));
         (await Should.ThrowAsync<LeaderElectionException>(_job.PauseAsync())).Message.ShouldContain(problem);
         await StopAsync("a");
         (await record.ReadAsync(default))!.Version.ShouldBe(version);
@@ -160,22 +162,50 @@ public abstract partial class ScheduleContract : ElectionTestBase
 
     private static DateTimeOffset At(double hour) => Midnight.AddSeconds(Math.Round(hour * 3600));
 
-    private async Task<JobReplica> StartAsync(
-        string id, string expression = Hourly, Action<ScheduleOptions>? configure = null, Func<Leadership, Task>? work = null)
+    private Task<JobReplica> StartAsync(
+        string id,
+        string expression = Hourly,
+        Action<ScheduleOptions>? configure = null,
+        Func<Tick, CancellationToken, Task>? work = null) =>
+        StartReplicaAsync(id, application => application.AddJob(Election, expression, Noted(id, work), configure));
+
+    /// <summary>The replica runs one job at a time.</summary>
+    private async Task<JobReplica> StartReplicaAsync(string id, Action<TenureBuilder> add, TimeSpan? drainTimeout = null)
     {
         _coordinator ??= await CoordinatorAsync();
-        _job ??= new ScheduledJob(Candidate(_coordinator, "c"), _clock);
-        JobReplica replica = new(Candidate(_coordinator, id), _clock, election => election.RunOnSchedule(expression, RunAsync, configure));
+        _job ??= OpenSet().GetJob(Election);
+        JobReplica replica = new(
+            Application,
+            election => CandidateWithSiblings(id, election, drainTimeout),
+            _clock,
+            application => add(application.Configure(options => options.ConfigureJobSet(set => set.MaxConcurrentRuns = 1))));
         _replicas.Add(id, replica);
-        await replica.StartAsync();
+        await replica.StartAsync().WaitAsync(Deadline);
         return replica;
+    }
 
-        Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    private JobSet OpenSet() => new(CandidateWithSiblings("client", Application, drainTimeout: null), _clock);
+
+    private LeaderElection CandidateWithSiblings(string id, string election, TimeSpan? drainTimeout)
+    {
+        LeaderElection own = Candidate(_coordinator, id, drainTimeout: drainTimeout, election: election);
+        if (own.HasSiblings) return own;
+
+        // A candidate with a backend for one election cannot open the others, as it could in a host.
+        return new LeaderElection(
+            own.Context,
+            own.Backend,
+            connect: job => _coordinator.CreateCandidate(job.Name, job.Options, TimeProvider.System).Backend);
+    }
+
+    private Func<IServiceProvider, Tick, CancellationToken, Task> Noted(string id, Func<Tick, CancellationToken, Task>? work) =>
+        (_, tick, lost) =>
         {
             _starts.Enqueue((tick, id));
-            return work?.Invoke(leadership) ?? Task.CompletedTask;
-        }
-    }
+            return work?.Invoke(tick, lost) ?? Task.CompletedTask;
+        };
+
+    private Task StartsAsync(int count) => UntilAsync($"{count} starts", () => Task.FromResult(_starts.Count >= count));
 
     private Task StopAsync(string id) => _replicas[id].StopAsync().WaitAsync(Deadline);
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Tenure.Testing.Elections;
 
-/// <summary>A host in this process that runs scheduled jobs on etcd or <c>tenure serve</c>.</summary>
+/// <summary>A host in this process that runs scheduled jobs on etcd or <c>tenure serve</c>. Each tick has one attempt.</summary>
 public sealed class EtcdJobs : IAsyncDisposable
 {
     private readonly IHost _host;
@@ -14,11 +14,10 @@ public sealed class EtcdJobs : IAsyncDisposable
     public static async Task<EtcdJobs> StartAsync(string endpoints, params (string Name, string Expression, Func<Task> Work)[] jobs)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        TenureBuilder application = builder.Services.AddTenure("worker")
+            .WithoutDatabase(election => election.UseEtcd(endpoints.Split(',')).Configure(options => options.CandidateId = "worker-1"));
         foreach ((string name, string expression, Func<Task> work) in jobs)
-        {
-            builder.Services.AddLeaderElection(name, options => options.CandidateId = "worker-1").UseEtcd(endpoints.Split(','))
-                .RunOnSchedule(expression, (_, _, _, _) => work());
-        }
+            application.AddJob<IServiceProvider>(name, expression, (_, _) => work(), job => job.Attempts = 1);
 
         EtcdJobs started = new(builder.Build());
         await started._host.StartAsync();
