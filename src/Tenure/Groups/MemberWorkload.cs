@@ -49,8 +49,13 @@ internal sealed class MemberWorkload(
         Task<WorkOutcome> RunPartitionAsync(WorkRun run, Partition partition) =>
             run.ExecuteAsync(hosted.WorkServices, async (scope, lost) =>
             {
-                await CallAsync(scope, partition, lost);
+                // It is not disposed of, because it must still follow the leadership after the work has thrown.
+                CancellationTokenSource done = CancellationTokenSource.CreateLinkedTokenSource(lost);
+                await CallAsync(scope, partition, done.Token);
+
                 // Work that returns is done. It keeps its partition, but none of its connections.
+                // A disposal often waits for a task that ends with the token.
+                if (!scope.HasNothingToDispose) await done.CancelAsync();
                 await scope.DisposeAsync();
                 await Task.Delay(Timeout.Infinite, lost);
             });
