@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Tenure.InMemory;
 using Tenure.Tests.Hosting;
+using Tenure.Tests.Schedules;
 
 namespace Tenure.Tests.Elections;
 
@@ -24,7 +25,7 @@ public sealed class OutageLogTests : IDisposable
 
     [Fact]
     public Task Jobs_log_each_kind_of_failure_once() => AssertLoggedOnceAsync(
-        job => job.RunOnSchedule("@yearly", (_, _, _, _) => Task.CompletedTask),
+        job => PermanentJob.AddTo(job, new() { Expression = "@yearly" }, (_, _, _) => Task.CompletedTask),
         started: "this candidate runs",
         failures: ["could not renew", "the wait for its change continues"]);
 
@@ -58,9 +59,9 @@ public sealed class OutageLogTests : IDisposable
     public async Task A_job_of_a_set_whose_run_ended_before_its_lease_reports_no_overlap()
     {
         FakeTimeProvider clock = new();
-        _builder.Services.AddSingleton(ElectionRuntime.Of(clock)).AddJobs("outage")
-            .UseRecords((_, key) => new StandIn(_records.GetOrAdd(key, _ => new InMemoryRecord(key)), () => _isDown))
-            .Add("job", Schedule.Never, (_, _, _, _) => Task.FromResult(_isDown = true));
+        _builder.Services.AddSingleton(ElectionRuntime.Of(clock)).AddTenure("outage")
+            .WithoutDatabase(election => election.UseRecords(Open))
+            .AddJob<IServiceProvider>("job", Schedule.Never, (_, _) => Task.FromResult(_isDown = true));
         using IHost host = _builder.Build();
         await host.Get<ScheduledJob>().RunNowAsync();
         await host.StartAsync();
@@ -102,7 +103,9 @@ public sealed class OutageLogTests : IDisposable
             options.LeaseDuration = Eventually.Deadline;
             options.RenewInterval = TimeSpan.FromMilliseconds(500);
         })
-        .UseRecords((_, key) => new StandIn(_records.GetOrAdd(key, _ => new InMemoryRecord(key)), () => _isDown));
+        .UseRecords(Open);
+
+    private StandIn Open(IServiceProvider services, string key) => new(_records.GetOrAdd(key, _ => new InMemoryRecord(key)), () => _isDown);
 
     private Task LoggedForAllAsync(string text) =>
         Eventually.IsTrueAsync(text, () => Names.All(name => _log.Lines.Any(line => Has(line.Text, name) && Has(line.Text, text))));

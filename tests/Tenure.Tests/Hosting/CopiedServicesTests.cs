@@ -83,8 +83,9 @@ public sealed class CopiedServicesTests
         Should.Throw<InvalidOperationException>(() => kept.RunWhileLeader(TestHost.IdleAsync));
     }
 
-    private static void AddJob(IServiceCollection services, string name) =>
-        services.AddLeaderElection(name).RunOnSchedule("@daily", (_, _, _, _) => Task.CompletedTask);
+    private static void AddJob(IServiceCollection services, string name) => services.AddTenure(name)
+        .WithoutDatabase(election => election.UseInMemory())
+        .AddJob<IServiceProvider>($"{name}-job", "@daily", (_, _) => Task.CompletedTask);
 
     private static IReadOnlyList<Registration> RegistrationsOf(IServiceCollection services)
     {

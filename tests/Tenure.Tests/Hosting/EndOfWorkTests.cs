@@ -13,7 +13,7 @@ public sealed class EndOfWorkTests
     private const string Failure = "the broker has closed the connection";
 
     private static readonly WorkKind[] All = [.. Enum.GetValues<WorkKind>().Except([WorkKind.BareBesideOther])];
-    private static readonly WorkKind[] Sources = [WorkKind.NameSource, WorkKind.ScheduleSource];
+    private static readonly WorkKind[] Sources = [WorkKind.NameSource, WorkKind.TenantSource];
 
     public static TheoryData<WorkKind> Kinds => [.. All];
 
@@ -21,11 +21,13 @@ public sealed class EndOfWorkTests
 
     public static TheoryData<WorkKind> SourceKinds => [.. Sources];
 
-    /// <summary>A hosted service that returns goes on leading, and a source has neither a leadership nor a fence.</summary>
+    /// <summary>
+    /// A hosted service and the services of a leadership outlast a return, and a source has neither a leadership nor a fence.
+    /// </summary>
     public static IEnumerable<object[]> Endings =>
     [
         .. Rows(All, "throws"),
-        .. Rows(All.Except([WorkKind.HostedService]), "returns"),
+        .. Rows(All.Except([WorkKind.HostedService, WorkKind.PerLeadership]), "returns"),
         .. Rows(All.Except(Sources), "is refused"),
         .. Rows(All.Except(Sources), "is cancelled"),
     ];
@@ -263,7 +265,7 @@ public sealed class EndOfWorkTests
     public async Task A_disposal_can_still_write(WorkKind kind)
     {
         await using EndingWork work = new();
-        bool isTick = kind is WorkKind.Tick or WorkKind.TickOfSet;
+        bool isTick = kind == WorkKind.Tick;
         if (!isTick) work.Run = _ => throw new IOException(Failure);
         List<bool> mayWrite = [];
         work.Dispose = _ =>

@@ -16,13 +16,12 @@ public enum WorkKind
     PerLeadership,
     HostedService,
     Tick,
-    TickOfSet,
     Partition,
     Replica,
     Place,
     Name,
     NameSource,
-    ScheduleSource,
+    TenantSource,
 }
 
 /// <summary>A host with one kind of work on a fake clock. The first call of the work follows a script, and later ones idle.</summary>
@@ -74,16 +73,8 @@ internal sealed class EndingWork : IAsyncDisposable
         services.AddHealthChecks().AddLeaderElection("work");
         services.Configure<GroupOptions>("work", options => options.SettleTime = TimeSpan.Zero);
 
-        bool isSet = kind is WorkKind.TickOfSet or WorkKind.ScheduleSource;
-        LeaderElectionBuilder election = (isSet ? services.AddJobs("work") : services.AddLeaderElection("work")).UseInMemory();
-        election.Configure(options =>
-        {
-            options.LeaseDuration = TimeSpan.FromHours(1);
-            options.DrainTimeout = DrainTimeout;
-            options.RetryDelay = TimeSpan.FromMilliseconds(20);
-        });
-        if (isFenced) election.WithFence(_ => new MemoryFence("work"));
-        Register(election, kind);
+        if (kind is WorkKind.Tick or WorkKind.TenantSource) AddJob(services.AddTenure("work"), kind, isFenced);
+        else Register(UseMemory(services.AddLeaderElection("work"), isFenced), kind);
         _host = builder.Build();
         await _host.StartAsync();
     }
@@ -115,6 +106,27 @@ internal sealed class EndingWork : IAsyncDisposable
         Host.Dispose();
     }
 
+    private static LeaderElectionBuilder UseMemory(LeaderElectionBuilder election, bool isFenced = false)
+    {
+        if (isFenced) election.WithFence(_ => new MemoryFence("work"));
+        return election.UseInMemory().Configure(options =>
+        {
+            options.LeaseDuration = TimeSpan.FromHours(1);
+            options.DrainTimeout = DrainTimeout;
+            options.RetryDelay = TimeSpan.FromMilliseconds(20);
+        });
+    }
+
+    private static void AddJob(TenureBuilder application, WorkKind kind, bool isFenced)
+    {
+        application.WithoutDatabase(election => UseMemory(election));
+        if (isFenced) application.WithFence("job", _ => new MemoryFence("job"));
+        _ = kind == WorkKind.Tick
+            ? application.AddJob<Work>("job", EachSecond, (work, lost) => work.RunAsync(lost), job => job.Attempts = 1)
+            : application.UseTenants<Work>((work, token) => work.GetNamesAsync(token))
+                .AddTenantJob<Plain>("job", EachSecond, (_, _, _) => Task.CompletedTask);
+    }
+
     private void Tick() => Clock.Advance(TimeSpan.FromSeconds(1));
 
     private void Register(LeaderElectionBuilder election, WorkKind kind) => _ = kind switch
@@ -127,14 +139,11 @@ internal sealed class EndingWork : IAsyncDisposable
         WorkKind.LeaderDelegate => election.RunWhileLeader((services, _, lost) => services.GetRequiredService<Service>().RunAsync(lost)),
         WorkKind.PerLeadership => election.CreatePerLeadership<Rest>().CreatePerLeadership<Service>().RunWhileLeader<Work>(),
         WorkKind.HostedService => election.RunWhileLeader<Hosted>(),
-        WorkKind.Tick => election.RunOnSchedule<Work>(EachSecond),
-        WorkKind.TickOfSet => election.Add<Work>("job", EachSecond),
         WorkKind.Partition => election.RunForEachPartition<Work>(1),
         WorkKind.Replica => election.RunForEachPartition<Work>(1, options => options.HasReplicas = true),
         WorkKind.Place => election.RunOnAtMost<Work>(1),
         WorkKind.Name => election.RunForEachName<Work, Plain>(),
-        WorkKind.NameSource => election.RunForEachName<Plain, Work>(),
-        _ => election.AddForEach<Plain, Work>("job"),
+        _ => election.RunForEachName<Plain, Work>(),
     };
 
     /// <summary>Uses no services.</summary>
@@ -186,21 +195,15 @@ internal sealed class EndingWork : IAsyncDisposable
         public void Dispose() => _test.DisposeAsync(_rest, "service").GetAwaiter().GetResult();
     }
 
-    private sealed class Work(Service service) : ILeaderWork, IScheduledWork, IPartitionWork, INameSource, IScheduleSource, IAsyncDisposable
+    private sealed class Work(Service service) : ILeaderWork, IPartitionWork, INameSource, IAsyncDisposable
     {
         public Task RunAsync(Leadership leadership, CancellationToken lost) => service.RunAsync(lost);
 
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) => service.RunAsync(lost);
+        public Task RunAsync(CancellationToken lost) => service.RunAsync(lost);
 
         public Task RunAsync(Partition partition, Leadership leadership, CancellationToken lost) => service.RunAsync(lost);
 
         public async Task<IEnumerable<string>> GetNamesAsync(CancellationToken cancellationToken)
-        {
-            await service.RunAsync(cancellationToken);
-            return [];
-        }
-
-        public async Task<IEnumerable<NamedSchedule>> GetSchedulesAsync(CancellationToken cancellationToken)
         {
             await service.RunAsync(cancellationToken);
             return [];
@@ -216,10 +219,8 @@ internal sealed class EndingWork : IAsyncDisposable
         public Task StopAsync(CancellationToken cancellationToken) => service.DisposeWorkAsync();
     }
 
-    private sealed class Plain : IScheduledWork, IPartitionWork, INameSource
+    private sealed class Plain : IPartitionWork, INameSource
     {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) => Task.CompletedTask;
-
         public Task RunAsync(Partition partition, Leadership leadership, CancellationToken lost) => TestHost.IdleAsync(leadership, lost);
 
         public Task<IEnumerable<string>> GetNamesAsync(CancellationToken cancellationToken) => Task.FromResult<IEnumerable<string>>(["a"]);

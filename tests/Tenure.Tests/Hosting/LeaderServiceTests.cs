@@ -66,17 +66,14 @@ public sealed class LeaderServiceTests : IDisposable
         await _host.StopAsync();
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
+    [Fact]
     [Trait("Category", "Liveness")]
-    public async Task Work_that_throws_or_returns_resigns_and_the_host_campaigns_again(bool throws)
+    public async Task Work_that_throws_resigns_and_the_host_campaigns_again()
     {
         await _host.StartAsync();
         ScriptedWork work = await _script.NextAsync();
 
-        if (throws) work.End.SetException(new InvalidOperationException("a user's mistake"));
-        else work.End.SetResult();
+        work.End.SetException(new InvalidOperationException("a user's mistake"));
 
         ScriptedWork next = await _script.NextAsync();
         work.Leadership.LossReason.ShouldBe(LossReason.Resigned);

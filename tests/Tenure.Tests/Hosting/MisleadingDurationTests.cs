@@ -20,7 +20,6 @@ public sealed class MisleadingDurationTests : IDisposable
 
     [Theory]
     [InlineData("Jobs:job:Timeout", "24:00:00", OfDay)]
-    [InlineData("Single:Timeout", "24:00:00", OfDay)]
     [InlineData("Election:LeaseDuration", "24:00:00", OfDay)]
     [InlineData("Bound:TenantRetention", "24:00:00", OfDay)]
     [InlineData("BoundJob:Timeout", "24:00:00", OfDay)]
@@ -64,12 +63,15 @@ public sealed class MisleadingDurationTests : IDisposable
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddTenureLedger(_folder["log"]);
         ConfigurationManager settings = builder.Configuration;
-        settings.AddInMemoryCollection([new(key, text), new("Single:Expression", "@never"), new("Election:RetryDelay", "00:00:05")]);
-        builder.Services.AddLeaderElection("single").UseInMemory().Configure(settings.GetSection("Election"))
-            .RunOnSchedule(settings.GetSection("Single"), (_, _, _, _) => Task.CompletedTask);
-        builder.Services.AddJobs("set", set => settings.Bind("Bound", set)).UseInMemory()
-            .Add("job", "@never", (_, _, _, _) => Task.CompletedTask, job => settings.Bind("BoundJob", job))
-            .ConfigureJobs(settings.GetSection("Jobs"));
+        settings.AddInMemoryCollection([new(key, text), new("Election:RetryDelay", "00:00:05")]);
+        builder.Services.AddTenure("set")
+            .WithoutDatabase(election => election.UseInMemory().Configure(settings.GetSection("Election")))
+            .AddJob<IServiceProvider>("job", "@never", (_, _) => Task.CompletedTask, job => settings.Bind("BoundJob", job))
+            .Configure(options =>
+            {
+                options.ConfigureJobSet(set => settings.Bind("Bound", set));
+                options.ConfigureJobs(settings.GetSection("Jobs"));
+            });
         using IHost host = builder.Build();
         await host.StartAsync();
         await host.StopAsync();

@@ -13,9 +13,9 @@ public sealed class MissingBackendTests
     {
         ["no work"] = all => all.AddLeaderElection("forgotten"),
         ["a leader"] = all => all.AddLeaderElection("forgotten").RunWhileLeader(TestHost.IdleAsync),
-        ["jobs"] = all => all.AddJobs("forgotten").Add("report", "@daily", (_, _, _, _) => Task.CompletedTask),
+        ["jobs"] = all => Forgotten(all).AddJob<IServiceProvider>("report", "@daily", (_, _) => Task.CompletedTask),
         ["a group"] = all => all.AddLeaderElection("forgotten").JoinGroup(),
-        ["a step"] = all => all.AddLeaderElection("forgotten").RunAtStartup("seed", (_, _) => Task.CompletedTask),
+        ["a step"] = all => Forgotten(all).RunAtStartup<IServiceProvider>("seed", (_, _) => Task.CompletedTask),
     };
 
     public static TheoryData<string> Names => [.. Kinds.Keys];
@@ -26,11 +26,12 @@ public sealed class MissingBackendTests
     {
         bool hasRun = false;
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = Environments.Staging });
-        builder.Services.AddLeaderElection("first").UseInMemory().RunAtStartup("migrate", (_, _) => Task.FromResult(hasRun = true));
+        builder.Services.AddTenure("first").WithoutDatabase(election => election.UseInMemory())
+            .RunAtStartup<IServiceProvider>("migrate", (_, _) => Task.FromResult(hasRun = true));
         Kinds[kind](builder.Services);
         using IHost host = builder.Build();
 
-        (await Should.ThrowAsync<OptionsValidationException>(() => host.StartAsync())).Message.ShouldMatch(Refusal);
+        (await Should.ThrowAsync<Exception>(() => host.StartAsync())).Message.ShouldMatch("forgotten.* has no backend.*UseLocal");
         hasRun.ShouldBeFalse();
     }
 
@@ -51,4 +52,6 @@ public sealed class MissingBackendTests
 
         Should.Throw<OptionsValidationException>(provider.GetRequiredService<ILeaderElection>).Message.ShouldMatch(Refusal);
     }
+
+    private static TenureBuilder Forgotten(IServiceCollection services) => services.AddTenure("forgotten").WithoutDatabase(_ => { });
 }

@@ -175,35 +175,6 @@ public sealed class RegistrationTests
     }
 
     [Fact]
-    public async Task Several_fenced_directories_have_a_key_each()
-    {
-        using TempFolder folder = new();
-        foreach (string name in new[] { "reports", "invoices" }) await FencedDirectory.ProvisionAsync(folder[name], name);
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddKeyedFencedDirectory("reports", folder["reports"]).AddKeyedFencedDirectory("invoices", folder["invoices"]);
-        using IHost host = builder.Build();
-
-        await host.StartAsync();
-
-        host.Services.GetRequiredKeyedService<FencedDirectory>("reports").Path.ShouldBe(folder["reports"]);
-        host.Services.GetRequiredKeyedService<FencedDirectory>("invoices").Path.ShouldBe(folder["invoices"]);
-        Should.Throw<ArgumentException>(() => builder.Services.AddKeyedFencedDirectory("reports", folder["other"])).Message
-            .ShouldContain("added before");
-    }
-
-    [Fact]
-    public async Task Each_of_several_directories_needs_its_fence()
-    {
-        using TempFolder folder = new();
-        await FencedDirectory.ProvisionAsync(folder["reports"], "reports");
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddKeyedFencedDirectory("reports", folder["reports"]).AddKeyedFencedDirectory("invoices", folder["invoices"]);
-        using IHost host = builder.Build();
-
-        (await Should.ThrowAsync<FenceException>(host.StartAsync())).Message.ShouldContain(folder["invoices"]);
-    }
-
-    [Fact]
     public async Task A_configuration_says_how_a_candidate_takes_part()
     {
         _services.AddLeaderElection("work").UseInMemory().Configure(Settings(

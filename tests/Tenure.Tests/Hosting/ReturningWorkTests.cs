@@ -4,33 +4,32 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Tests.Hosting;
 
-/// <summary>Leader work that returns runs again, which surprises those who know hosted services.</summary>
 public sealed class ReturningWorkTests
 {
     [Theory]
-    [InlineData(1, false, 1)]
-    [InlineData(2, false, 1)]
-    [InlineData(1, true, 0)]
-    public async Task Work_that_repeats_causes_one_warning_unless_its_leadership_has_ended(int works, bool isDeposed, int warnings)
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Work_that_returns_keeps_the_leadership_and_runs_again_only_in_the_next_one(int works)
     {
         LineLog log = new();
         InMemoryElections elections = new();
+        int runs = 0;
         using IHost host = await TestHost.StartAsync(election =>
         {
             election.Services.AddSingleton<ILoggerProvider>(log).AddSingleton(elections);
-            for (int work = 0; work < works; work++) election.RunWhileLeader(WorkAsync);
+            election.Configure(options => options.RenewInterval = TimeSpan.FromMilliseconds(50));
+            for (int work = 0; work < works; work++) election.RunWhileLeader((_, _) => Task.FromResult(Interlocked.Increment(ref runs)));
         });
+        await Eventually.IsTrueAsync("the works have returned", () => log.TextsOf("WorkEnded").Length == 1);
+        Leadership first = host.Services.Election("work").Health.Leadership.ShouldNotBeNull();
+        TimeSpan least = first.Remaining;
+        await Eventually.IsTrueAsync("the lease is renewed", () => first.Remaining is var left && least < (least = left));
+        runs.ShouldBe(works);
 
-        await Eventually.IsTrueAsync("the work has ended three times", () => log.TextsOf("WorkEnded").Length >= 3);
+        elections.Depose("work");
+
+        await Eventually.IsTrueAsync("they have returned again", () => log.TextsOf("WorkEnded").Length == 2);
+        runs.ShouldBe(2 * works);
         await host.StopAsync();
-
-        log.Lines.Count(line => line is { Event.Name: "WorkRepeats", Level: LogLevel.Warning }).ShouldBe(warnings);
-
-        async Task WorkAsync(Leadership leadership, CancellationToken lost)
-        {
-            if (!isDeposed) return;
-            elections.Depose("work");
-            await TestHost.IdleAsync(leadership, lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
     }
 }

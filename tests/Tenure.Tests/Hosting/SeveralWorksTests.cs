@@ -11,7 +11,7 @@ public sealed class SeveralWorksTests
     private readonly ConcurrentQueue<string> _events = [];
 
     [Fact]
-    public async Task Works_share_a_leadership_which_lasts_until_all_have_returned()
+    public async Task Works_share_a_leadership_which_the_return_of_one_does_not_end()
     {
         using IHost host = await TestHost.StartAsync(AddTwoWorks);
         ScriptedWork first = await _script.NextAsync(), second = await _script.NextAsync();
@@ -19,10 +19,9 @@ public sealed class SeveralWorksTests
         host.Get<InMemoryElections>().CountCandidates("work").ShouldBe(1);
 
         first.End.SetResult();
+
         (await host.HealthAsync()).Description.ShouldBe("'work': leads with token 1");
         second.End.SetResult();
-
-        (await _script.NextAsync()).Leadership.Token.Number.ShouldBe(2);
     }
 
     [Fact]

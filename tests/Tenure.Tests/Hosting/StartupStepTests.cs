@@ -132,13 +132,13 @@ public sealed class StartupStepTests : IDisposable
     }
 
     [Fact]
-    public async Task The_steps_run_once_in_their_order_while_another_replica_leads_the_election()
+    public async Task The_steps_run_once_in_their_order_while_another_replica_leads_a_work()
     {
-        await using Leadership leader = await _elections.TakeOverAsync("work");
-        using IHost host = TestHost.Build(election => election.RunWhileLeader(TestHost.IdleAsync)
-            .RunAtStartup("b", (_, token) => Task.Run(() => _events.Enqueue($"b{Leadership.Current}"), token))
-            .RunAtStartup<IHostEnvironment>("a", (_, token) => Task.Run(() => _events.Enqueue("a"), token))
-            .Services.UseInMemoryElections(_elections));
+        await using Leadership leader = await _elections.TakeOverAsync("relay");
+        IHost host = Build(_elections, application => application
+            .RunWhileLeader<IServiceProvider>("relay", (_, _) => Task.CompletedTask)
+            .RunAtStartup<IServiceProvider>("b", (_, token) => Task.Run(() => _events.Enqueue($"b{Leadership.Current}"), token))
+            .RunAtStartup<IHostEnvironment>("a", (_, token) => Task.Run(() => _events.Enqueue("a"), token)));
 
         await host.RunStartupStepsAsync();
         await host.StartAsync();
@@ -154,10 +154,11 @@ public sealed class StartupStepTests : IDisposable
     [InlineData("first", null, "was added to 'work' before")]
     public void A_bad_name_or_version_is_refused(string name, string? version, string rule)
     {
-        LeaderElectionBuilder election = new ServiceCollection().AddLeaderElection("work")
-            .RunAtStartup("first", (_, _) => Task.CompletedTask);
+        TenureBuilder application = new ServiceCollection().AddTenure("work")
+            .RunAtStartup<IServiceProvider>("first", (_, _) => Task.CompletedTask);
 
-        Should.Throw<ArgumentException>(() => election.RunAtStartup(name, (_, _) => Task.CompletedTask, version))
+        Should.Throw<ArgumentException>(
+                () => application.RunAtStartup<IServiceProvider>(name, (_, _) => Task.CompletedTask, step => step.Version = version))
             .Message.ShouldContain(rule);
     }
 
@@ -177,22 +178,28 @@ public sealed class StartupStepTests : IDisposable
         string name, Func<CancellationToken, Task> step, string? version = null, TimeSpan? waitTimeout = null,
         InMemoryElections? own = null)
     {
-        _hosts.Add(TestHost.Build(election =>
-        {
-            election.Services.AddHostedService(_ => new Server(() => _events.Enqueue($"{name} starts")))
-                .Configure<HostOptions>(host => host.ServicesStartConcurrently = true)
-                .AddSingleton<ILoggerProvider>(_log).UseInMemoryElections(own ?? _elections);
-            election.Configure(options => (options.CandidateId, options.LeaseDuration) = (name, TimeSpan.FromMinutes(5)))
+        return Build(own ?? _elections, application => application
+            .RunAtStartup<IServiceProvider>("migrate", RunAsync, options => (options.Version, options.WaitTimeout) = (version, waitTimeout))
+            .ConfigureElections(election => election
+                .Configure(options => (options.CandidateId, options.LeaseDuration) = (name, TimeSpan.FromMinutes(5)))
                 .Configure(options => options.RenewInterval = TimeSpan.FromMilliseconds(200))
-                .RunAtStartup("migrate", RunAsync, version, waitTimeout);
-        }));
-        return _hosts[^1];
+                .Services.AddHostedService(_ => new Server(() => _events.Enqueue($"{name} starts")))));
 
         Task RunAsync(IServiceProvider _, CancellationToken lost)
         {
             _events.Enqueue($"{name} migrates");
             return step(lost);
         }
+    }
+
+    private IHost Build(InMemoryElections elections, Action<TenureBuilder> add)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        add(builder.Services.Configure<HostOptions>(host => host.ServicesStartConcurrently = true)
+            .AddSingleton<ILoggerProvider>(_log).UseInMemoryElections(elections)
+            .AddTenure("work").WithoutDatabase(election => election.UseInMemory()));
+        _hosts.Add(builder.Build());
+        return _hosts[^1];
     }
 
     private sealed class Server(Action start) : IHostedService

@@ -8,15 +8,17 @@ public sealed class WorkTesterTests
 {
     private readonly IServiceCollection _services = new ServiceCollection().AddWorkTester();
 
+    private TenureBuilder Shop => _services.AddTenure("shop").WithoutDatabase(election => election.UseInMemory());
+
     [Fact]
     public async Task Each_run_has_a_later_tick_and_a_token_above_that_of_the_fence()
     {
         List<Tick> ticks = [];
         MemoryFence fence = new("job");
         fence.Raise(FencingToken.Create("job", 1L << 40, "an earlier process"));
-        _services.AddSingleton<TimeProvider>(new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1)))
-            .AddLeaderElection("job").WithFence(_ => fence)
-            .RunOnSchedule("@daily", (_, tick, _, lost) => Task.Run(() => ticks.Add(tick), lost));
+        _services.AddSingleton<TimeProvider>(new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1)));
+        Shop.WithFence("job", _ => fence)
+            .AddJob<IServiceProvider>("job", "@daily", (_, tick, lost) => Task.Run(() => ticks.Add(tick), lost));
         await using ServiceProvider services = _services.BuildServiceProvider();
 
         await services.GetRequiredService<WorkTester>().RunJobAsync("job");
@@ -42,9 +44,9 @@ public sealed class WorkTesterTests
     public async Task A_former_leader_that_catches_its_refusal_is_cancelled_and_does_not_succeed()
     {
         MemoryFence fence = new("job");
-        _services.AddLeaderElection("job").WithFence(_ => fence).RunOnSchedule("@daily", async (_, _, own, lost) =>
+        Shop.WithFence("job", _ => fence).AddJob<IServiceProvider>("job", "@daily", async (_, lost) =>
         {
-            Should.Throw<FenceRefusedException>(() => fence.Raise(own.Token));
+            Should.Throw<FenceRefusedException>(() => fence.Raise(Leadership.Current!.Token));
             await Task.Delay(Timeout.Infinite, lost).SuppressThrowing();
         });
         await using ServiceProvider services = _services.BuildServiceProvider();
@@ -114,7 +116,8 @@ public sealed class WorkTesterTests
     [Fact]
     public async Task A_wrong_name_is_refused_with_the_right_ones()
     {
-        _services.AddJobs("shop").AddForEach("bill", (_, _) => throw new IOException(), (_, _, _, _) => Task.CompletedTask);
+        Shop.UseTenants<IServiceProvider>((_, _) => throw new IOException())
+            .AddTenantJob<IServiceProvider>("bill", "@daily", (_, _, _) => Task.CompletedTask);
         _services.AddLeaderElection("orders").RunForEachPartition(8, (_, _, _, _) => Task.CompletedTask);
         await using ServiceProvider services = _services.BuildServiceProvider();
         WorkTester tester = services.GetRequiredService<WorkTester>();

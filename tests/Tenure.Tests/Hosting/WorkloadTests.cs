@@ -14,16 +14,17 @@ public sealed class WorkloadTests
     {
         ServiceCollection services = new();
         services.AddLeaderElection("relay").WithFence(_ => new MemoryFence("relay")).RunWhileLeader(TestHost.IdleAsync);
-        services.AddLeaderElection("report").RunOnSchedule("@daily", (_, _, _, _) => Task.CompletedTask);
+        services.AddTenure("shop").WithoutDatabase(election => election.UseInMemory())
+            .AddJob<IServiceProvider>("report", "@daily", (_, _) => Task.CompletedTask);
         services.AddLeaderElection("orders").JoinGroup();
         services.AddLeaderElection("lock");
         using ServiceProvider provider = services.BuildServiceProvider();
 
         IReadOnlyList<Registration> all = Registry.Of(provider).Registrations;
 
-        all.Select(each => each.Name).ShouldBe(["relay", "report", "orders", "lock"]);
+        all.Select(each => each.Name).ShouldBe(["relay", "shop", "orders", "lock"]);
         all.Single(each => each.HasFence).Name.ShouldBe("relay");
-        all.Single(JobWork.IsIn).Name.ShouldBe("report");
+        all.Single(each => each.Workload is JobSetWorkload).Name.ShouldBe("shop");
         all.Single(each => each.HasPartitions).Name.ShouldBe("orders");
         all.Single(each => each.Workload is null).Name.ShouldBe("lock");
     }

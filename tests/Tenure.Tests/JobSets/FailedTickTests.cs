@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using static Tenure.Tests.JobSets.SetReplicas;
@@ -13,7 +12,7 @@ public sealed class FailedTickTests
     {
         await using SetReplicas replicas = new();
         replicas.Work = (tick, _) => tick.Time.Hour == 2 || tick.IsRerun ? Task.CompletedTask : throw new IOException();
-        IHost host = await replicas.StartAsync("a", jobs => jobs.Add("job", Hour, replicas.RunAsync, job => job.Attempts = 2));
+        IHost host = await replicas.StartAsync("a", jobs => jobs.AddJob("job", "@hourly", replicas.Run, job => job.Attempts = 2));
         ScheduledJob job = replicas.Jobs.GetJob("job");
         await replicas.AdvanceAsync(Hour * 3);
         DateTimeOffset first = (await job.GetStatusAsync())!.FailedTicks.ShouldHaveSingleItem();
@@ -33,10 +32,10 @@ public sealed class FailedTickTests
     {
         await using SetReplicas replicas = new();
         replicas.Work = (_, _) => throw new IOException("no prices");
-        await replicas.StartAsync("a", jobs => jobs.Add("job", Hour, replicas.RunAsync, job => job.KeepErrorMessages = true));
+        await replicas.StartAsync("a", jobs => jobs.AddJob("job", "@hourly", replicas.Run, job => job.KeepErrorMessages = true));
         await replicas.AdvanceAsync(Hour);
         await Eventually.IsTrueAsync("the job is idle", () => replicas.Elections.CountCandidates("job") == 0);
-        await replicas.StartAsync("without", _ => { });
+        await replicas.StartWithoutJobsAsync();
 
         await replicas.Jobs.GetJob("job").RemoveAsync();
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
 using Tenure.Jobs;
@@ -67,7 +66,7 @@ public sealed class FormerTenantTests : IAsyncLifetime
     [Fact]
     public async Task A_job_that_is_only_disabled_is_not_removed()
     {
-        await _replicas.StartAsync("a", jobs => jobs.Add("job", Hour, _replicas.RunAsync, job => job.Enabled = false));
+        await _replicas.StartAsync("a", jobs => jobs.AddJob("job", "@hourly", _replicas.Run, job => job.Enabled = false));
 
         (await Should.ThrowAsync<LeaderElectionException>(_replicas.Jobs.GetJob("job").RemoveAsync())).Message.ShouldContain("registered");
     }
@@ -120,20 +119,21 @@ public sealed class FormerTenantTests : IAsyncLifetime
 
     private async Task<IHost> StartAndFailAsync(TimeSpan? retention = null)
     {
+        Dictionary<string, Schedule> schedules = new() { ["gone"] = new("@hourly") };
         IHost host = await _replicas.StartAsync("a", jobs => jobs
-            .AddForEach("bill", (_, _) => Task.FromResult(Tenants()), _replicas.RunAsync, job => job.KeepErrorMessages = true)
-            .Services.Configure<JobSetOptions>("shop", set =>
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult<string[]>(_hasLeft ? ["a"] : ["a", "gone"]))
+            .AddTenantJob("bill", Schedule.Never, _replicas.RunForTenant, job => job.KeepErrorMessages = true)
+            .UseTenantSchedules<IServiceProvider>("bill", (_, _) => Task.FromResult(schedules))
+            .Configure(options => options.ConfigureJobSet(set =>
             {
                 set.TenantRetention = retention;
                 set.SourceInterval = TimeSpan.FromMilliseconds(50);
-            }));
+            })));
         await _replicas.StatusAsync(Gone, _ => true);
         await _replicas.AdvanceAsync(Hour);
         await Eventually.IsTrueAsync("the job is idle", () => _replicas.Elections.CountCandidates(Gone) == 0);
         (await ReadAsync(HistoryFormat.HeadKey)).ShouldContain(Secret);
         return host;
-
-        IEnumerable<NamedSchedule> Tenants() => _hasLeft ? [new("a", Schedule.Never)] : [new("a", Schedule.Never), new("gone", "@hourly")];
     }
 
     private Task<ScheduleState> LeaveAsync()

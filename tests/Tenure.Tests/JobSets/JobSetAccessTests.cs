@@ -31,12 +31,32 @@ public sealed class JobSetAccessTests
         (refusal is LeaderElectionException { IsTransient: false }).ShouldBe(isEnabled, refusal?.ToString());
     }
 
+    [Fact]
+    public async Task A_refusal_after_other_requests_have_succeeded_is_a_problem_but_no_stop()
+    {
+        using LeaderElection election = RecordElection.Create("shop", _ => new StandInRecord());
+        using CancellationTokenSource stopping = new();
+
+        Task host = AccessCheck.RunBesideAsync(election, AfterOutageAsync, ended => Task.Delay(Timeout.Infinite, ended), stopping.Token);
+
+        await Eventually.IsTrueAsync("it is reported", () => election.Health.Problems.Find(ElectionProblem.WorkFailing) is not null);
+        host.IsCompleted.ShouldBeFalse();
+        await stopping.CancelAsync();
+
+        Task AfterOutageAsync(CancellationToken ended)
+        {
+            if (election.Health.HasReachedService) throw new LeaderElectionException("a refusal", isTransient: false);
+            election.Health.PollSucceeded(leader: null);
+            throw new LeaderElectionException("an outage", isTransient: true);
+        }
+    }
+
     private static async Task<Exception?> RequestAsync(bool isEnabled, Func<string, StandInRecord> open)
     {
         ServiceCollection services = new();
-        LeaderElectionBuilder set = services.AddJobs("shop").UseRecords((_, name) => open(name));
+        TenureBuilder shop = services.AddTenure("shop").WithoutDatabase(election => election.UseRecords((_, name) => open(name)));
         foreach (string job in new[] { "first", "second" })
-            set.Add(job, "@daily", (_, _, _, _) => Task.CompletedTask, options => options.Enabled = isEnabled);
+            shop.AddJob<IServiceProvider>(job, "@daily", (_, _) => Task.CompletedTask, options => options.Enabled = isEnabled);
         await using ServiceProvider provider = services.BuildServiceProvider();
         HostedElection hosted = HostedElection.Find(provider, "shop")!;
 

@@ -18,8 +18,8 @@ public sealed class JobSetFaultTests
         IHost host = await replicas.StartAsync("a", jobs =>
         {
             // The routine reads of all jobs take a lease, and must not stand in for the retries.
-            WithDebugLog(jobs).WithFence(_ => fence).Configure(options => options.LeaseDuration = Hour);
-            foreach (char name in "uvwxyz") jobs.Add($"job-{name}", "@hourly", replicas.RunAsync);
+            WithDebugLog(jobs).ConfigureElections(set => set.WithFence(_ => fence).Configure(options => options.LeaseDuration = Hour));
+            foreach (char name in "uvwxyz") jobs.AddJob($"job-{name}", "@hourly", replicas.Run);
         });
 
         replicas.Clock.Advance(Hour);
@@ -39,8 +39,8 @@ public sealed class JobSetFaultTests
     public async Task A_log_that_throws_stops_no_job(string part)
     {
         await using SetReplicas replicas = new();
-        await replicas.StartAsync("a", jobs => jobs.Add("job", "@hourly", replicas.RunAsync).Services
-            .AddSingleton<ILogger<LeaderElection>>(new BrokenLog(part)));
+        await replicas.StartAsync("a", jobs => jobs.AddJob("job", "@hourly", replicas.Run)
+            .ConfigureElections(set => set.Services.AddSingleton<ILogger<LeaderElection>>(new BrokenLog(part))));
 
         await replicas.AdvanceAsync(Hour);
 
@@ -51,7 +51,7 @@ public sealed class JobSetFaultTests
     public async Task A_set_that_does_not_run_is_not_healthy()
     {
         await using SetReplicas replicas = new();
-        IHost host = await replicas.StartAsync("a", jobs => jobs.Add("job", "@hourly", replicas.RunAsync));
+        IHost host = await replicas.StartAsync("a", jobs => jobs.AddJob("job", "@hourly", replicas.Run));
 
         await host.StopAsync();
         replicas.Clock.Advance(Hour * 2);
@@ -66,9 +66,9 @@ public sealed class JobSetFaultTests
         replicas.Work = (_, lost) => Task.Delay(Timeout.Infinite, lost);
         IHost host = await replicas.StartAsync(
             "a",
-            jobs => jobs.Add("hung", Schedule.Never, replicas.RunAsync)
-                .Add("next", Schedule.Never, replicas.RunAsync)
-                .Add("noon", "0 12 * * *", replicas.RunAsync),
+            jobs => jobs.AddJob("hung", Schedule.Never, replicas.Run)
+                .AddJob("next", Schedule.Never, replicas.Run)
+                .AddJob("noon", "0 12 * * *", replicas.Run),
             slots: 1);
         await replicas.Jobs.GetJob("hung").RunNowAsync();
         await replicas.StartsAsync(1);
@@ -91,8 +91,10 @@ public sealed class JobSetFaultTests
         const int Reads = 16;
         await using SetReplicas replicas = new();
         await replicas.StartAsync("a", jobs => WithDebugLog(jobs)
-            .AddForEach("good", (_, _) => Task.FromResult<IEnumerable<NamedSchedule>>([]), replicas.RunAsync)
-            .AddForEach("bad", (_, _) => throw new IOException(), replicas.RunAsync));
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult<string[]>(["acme"]))
+            .AddTenantJob("good", "@daily", replicas.RunForTenant)
+            .AddTenantJob("bad", "@daily", replicas.RunForTenant)
+            .UseTenantSchedules<IServiceProvider>("bad", (_, _) => Task.FromException<Dictionary<string, Schedule>>(new IOException())));
 
         using CancellationTokenSource deadline = new(Eventually.Deadline);
         for (int read = 0; read < Reads; read++)
@@ -108,7 +110,8 @@ public sealed class JobSetFaultTests
         await using SetReplicas replicas = new();
         TaskCompletionSource finish = new(TaskCreationOptions.RunContinuationsAsynchronously);
         replicas.Work = (tick, _) => tick.Attempt == 1 ? finish.Task : Task.CompletedTask;
-        NamedSchedule[] all = [new("stays", Schedule.Never), new("acme", "@hourly")];
+        string[] all = ["stays", "acme"];
+        Dictionary<string, Schedule> schedules = new() { ["acme"] = new("@hourly") };
         int listed = 2;
         IHost[] hosts = [await replicas.StartAsync("a", Add), await replicas.StartAsync("b", Add)];
         await replicas.AdvanceAsync(TimeSpan.Zero);
@@ -123,8 +126,9 @@ public sealed class JobSetFaultTests
 
         replicas.Started.Select(run => run.Tick.Attempt).ShouldBe([1, 2]);
 
-        void Add(LeaderElectionBuilder jobs) => jobs.ConfigureDefaults(job => job.Attempts = 2)
-            .AddForEach("bill", (_, _) => Task.FromResult(all.Take(listed)), replicas.RunAsync);
+        void Add(TenureBuilder jobs) => jobs.UseTenants<IServiceProvider>((_, _) => Task.FromResult(all.Take(listed)))
+            .AddTenantJob("bill", Schedule.Never, replicas.RunForTenant, job => job.Attempts = 2)
+            .UseTenantSchedules<IServiceProvider>("bill", (_, _) => Task.FromResult(schedules));
 
         Task ListAsync(int count)
         {
@@ -133,11 +137,8 @@ public sealed class JobSetFaultTests
         }
     }
 
-    private static LeaderElectionBuilder WithDebugLog(LeaderElectionBuilder jobs)
-    {
-        jobs.Services.AddLogging(log => log.SetMinimumLevel(LogLevel.Debug));
-        return jobs;
-    }
+    private static TenureBuilder WithDebugLog(TenureBuilder jobs) =>
+        jobs.ConfigureElections(set => set.Services.AddLogging(log => log.SetMinimumLevel(LogLevel.Debug)));
 
     private sealed class SwitchedFence : IMultiElectionFence
     {

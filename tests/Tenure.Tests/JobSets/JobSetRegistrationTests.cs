@@ -13,11 +13,11 @@ public sealed class JobSetRegistrationTests
     {
         await using SetReplicas replicas = new();
         await replicas.StartAsync("a", jobs => jobs
-            .ConfigureJobs(Section(("off:Enabled", "false"), ("moved", "0 4 * * *")))
-            .Add("off", Hour, replicas.RunAsync)
-            .Add("moved", "0 2 * * *", replicas.RunAsync)
-            .Add("own", "0 2 * * *", replicas.RunAsync, job => job.TimeZone = "UTC")
-            .ConfigureDefaults(job => job.TimeZone = "Europe/Berlin"));
+            .Configure(options => options.ConfigureJobs(Section(("off:Enabled", "false"), ("moved", "0 4 * * *"))))
+            .AddJob("off", "@hourly", replicas.Run)
+            .AddJob("moved", "0 2 * * *", replicas.Run)
+            .AddJob("own", "0 2 * * *", replicas.Run, job => job.TimeZone = "UTC")
+            .Configure(options => options.ConfigureJobDefaults(job => job.TimeZone = "Europe/Berlin")));
 
         await replicas.AdvanceAsync(Hour * 5);
 
@@ -36,41 +36,40 @@ public sealed class JobSetRegistrationTests
     {
         await using SetReplicas replicas = new();
 
-        Task start = replicas.StartAsync(
-            "a", jobs => jobs.Add("a", Hour, replicas.RunAsync).Add("b", Hour, replicas.RunAsync).ConfigureJobs(Section((key, value))));
+        Task start = replicas.StartAsync("a", jobs => jobs
+            .AddJob("a", "@hourly", replicas.Run)
+            .AddJob("b", "@hourly", replicas.Run)
+            .Configure(options => options.ConfigureJobs(Section((key, value)))));
 
         (await start.ShouldThrowAsync<OptionsValidationException>()).Message.ShouldContain(message);
     }
 
     [Fact]
-    public void A_second_module_with_the_same_name_gets_advice_on_adding_its_work()
+    public void An_application_and_an_election_with_the_same_name_get_advice()
     {
         ServiceCollection services = [];
-        services.AddJobs("shop");
+        Add(services.AddTenure("shop"), "job");
         services.AddLeaderElection("relay");
 
-        Should.Throw<ArgumentException>(() => services.AddJobs("shop")).Message
-            .ShouldMatch("The job set 'shop' was added before. Add its other jobs .*AddTenure");
-        Should.Throw<ArgumentException>(() => services.AddLeaderElection("shop")).Message.ShouldContain("The job set 'shop'");
-        Should.Throw<ArgumentException>(() => services.AddJobs("relay")).Message
-            .ShouldMatch("The election 'relay' was added before. Add its other work .*job set.*AddTenure");
+        Should.Throw<ArgumentException>(() => services.AddLeaderElection("shop")).Message
+            .ShouldMatch("'shop' was added before.*AddTenure");
+        Should.Throw<ArgumentException>(() => services.AddTenure("relay")).Message
+            .ShouldMatch("The election 'relay' was added before. Add its other work .*AddTenure");
     }
 
     [Fact]
     public void A_wrong_call_is_refused_at_once()
     {
-        ServiceCollection services = [];
-        LeaderElectionBuilder jobs = services.AddJobs("shop");
+        TenureBuilder jobs = new ServiceCollection().AddTenure("shop");
         Add(jobs, "0");
 
-        Should.Throw<ArgumentException>(() => Add(jobs, "0")).Message.ShouldContain("was added before");
+        Should.Throw<InvalidOperationException>(() => Add(jobs, "0")).Message.ShouldContain("for a job twice");
         Should.Throw<ArgumentException>(() => Add(jobs, new string('a', 201))).Message.ShouldContain("200 characters");
-        Should.Throw<InvalidOperationException>(() => Add(services.AddLeaderElection("relay"), "b")).Message.ShouldContain("Call AddJobs");
         for (int number = 1; number < 50_000; number++) Add(jobs, $"{number}");
         Should.Throw<InvalidOperationException>(() => Add(jobs, "more")).Message.ShouldContain("may have 50000 jobs");
-
-        static void Add(LeaderElectionBuilder builder, string name) => builder.Add(name, "@daily", (_, _, _, _) => Task.CompletedTask);
     }
+
+    private static void Add(TenureBuilder jobs, string name) => jobs.AddJob<IServiceProvider>(name, "@daily", (_, _) => Task.CompletedTask);
 
     private static IConfigurationSection Section(params (string Key, string Value)[] values) => new ConfigurationBuilder()
         .AddInMemoryCollection(values.Select(each => KeyValuePair.Create($"Jobs:{each.Key}", (string?)each.Value)))

@@ -125,15 +125,13 @@ public sealed class JobSetStoreTests
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(_log);
-        builder.Services.AddSingleton(ElectionRuntime.Of(_clock)).AddHealthChecks().AddJobs("shop");
-        builder.Services.AddJobs("shop", options => options.MaxConcurrentRuns = slots)
-            .UseRecords((_, name) => _records.GetOrAdd(name, _ => NewRecord()))
+        builder.Services.AddSingleton(ElectionRuntime.Of(_clock)).AddTenure("shop")
+            .WithoutDatabase(election => election.UseRecords((_, name) => _records.GetOrAdd(name, _ => NewRecord())))
+            .Configure(options => options.ConfigureJobSet(set => set.MaxConcurrentRuns = slots))
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult(tenants))
             // On a busy machine, the clock can pass the lease between a stored start and its run, which uses an attempt.
-            .ConfigureDefaults(job => job.Attempts = 100)
-            .AddForEach(
-                "statement",
-                (_, _) => Task.FromResult(tenants.Select(name => new NamedSchedule(name, "@daily"))),
-                (_, tick, _, lost) => Task.Run(() => run(tick), lost));
+            .AddTenantJob<IServiceProvider>(
+                "statement", "@daily", (_, _, tick, lost) => Task.Run(() => run(tick), lost), job => job.Attempts = 100);
         IHost host = builder.Build();
         await host.StartAsync();
         await SetReplicas.HealthAsync(host, health => health.Data["jobs"] is > 0 && health.Data["unread"] is 0);

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Tenure.Tests.Hosting;
@@ -14,9 +13,9 @@ public sealed class JobSetTests
     public async Task Each_tick_runs_once_on_a_replica_with_its_code_and_an_idle_job_has_no_candidate()
     {
         await using SetReplicas replicas = new();
-        await replicas.StartAsync("old", jobs => jobs.Add("sync", "@hourly", replicas.RunAsync));
+        await replicas.StartAsync("old", jobs => jobs.AddJob("sync", "@hourly", replicas.Run));
         await replicas.StartAsync(
-            "new", jobs => jobs.Add("sync", "@hourly", replicas.RunAsync).Add("report", "30 2 * * *", replicas.RunAsync));
+            "new", jobs => jobs.AddJob("sync", "@hourly", replicas.Run).AddJob("report", "30 2 * * *", replicas.Run));
 
         await replicas.AdvanceAsync(Hour * 3);
 
@@ -44,9 +43,9 @@ public sealed class JobSetTests
 
         replicas.Ticks.ShouldBe(Enumerable.Range(10, 36).Select(number => $"job-{number} 01:00"));
 
-        void Add(LeaderElectionBuilder jobs)
+        void Add(TenureBuilder jobs)
         {
-            foreach (int number in Enumerable.Range(10, 36)) jobs.Add($"job-{number}", "@hourly", replicas.RunAsync);
+            foreach (int number in Enumerable.Range(10, 36)) jobs.AddJob($"job-{number}", "@hourly", replicas.Run);
         }
     }
 
@@ -56,7 +55,7 @@ public sealed class JobSetTests
     {
         await using SetReplicas replicas = new();
         await replicas.StartAsync(
-            "a", jobs => jobs.Add("often", "@every 1s", replicas.RunAsync).Add("manual", Schedule.Never, replicas.RunAsync), slots: 1);
+            "a", jobs => jobs.AddJob("often", "@every 1s", replicas.Run).AddJob("manual", Schedule.Never, replicas.Run), slots: 1);
         await replicas.AdvanceAsync(TimeSpan.FromSeconds(2));
 
         await replicas.Jobs.GetJob("manual").RunNowAsync();
@@ -80,39 +79,19 @@ public sealed class JobSetTests
 
         replicas.Started.Select(run => (run.Replica, run.Tick.Attempt)).ShouldBe([("old", 1), ("new", 2)]);
 
-        void Add(LeaderElectionBuilder jobs) => jobs.Add("long", "@hourly", replicas.RunAsync).ConfigureDefaults(job => job.Attempts = 2);
-    }
-
-    [Fact]
-    public async Task A_job_moves_from_its_own_election_to_a_set_and_back()
-    {
-        await using SetReplicas replicas = new();
-        IHost before = await replicas.StartPermanentAsync("before", "job", "@hourly");
-        await replicas.AdvanceAsync(Hour);
-        IHost set = await replicas.StartAsync("set", jobs => jobs.Add("job", "@hourly", replicas.RunAsync));
-        await replicas.AdvanceAsync(Hour);
-        await before.StopAsync();
-        await replicas.AdvanceAsync(Hour);
-        IHost after = await replicas.StartPermanentAsync("after", "job", "@hourly");
-        await Eventually.IsTrueAsync("it leads", () => after.Get<ILeaderStatus>().IsLeader);
-        await replicas.AdvanceAsync(Hour);
-        await set.StopAsync();
-        await replicas.AdvanceAsync(Hour);
-
-        replicas.Started.Select(run => $"{run.Tick.Time.Hour} {run.Replica}")
-            .ShouldBe(["1 before", "2 before", "3 set", "4 after", "5 after"]);
+        void Add(TenureBuilder jobs) => jobs.AddJob("long", "@hourly", replicas.Run, job => job.Attempts = 2);
     }
 
     [Fact]
     public async Task A_renamed_job_shares_its_ticks_with_replicas_that_have_the_old_name()
     {
         await using SetReplicas replicas = new();
-        IHost old = await replicas.StartAsync("old", jobs => jobs.Add("billing", "@hourly", replicas.RunAsync));
+        IHost old = await replicas.StartAsync("old", jobs => jobs.AddJob("billing", "@hourly", replicas.Run));
         IHost renamed = await replicas.StartAsync(
-            "new", jobs => jobs.Add("invoices", "@hourly", replicas.RunAsync, job => job.FormerName = "billing"));
+            "new", jobs => jobs.AddJob("invoices", "@hourly", replicas.Run, job => job.FormerName = "billing"));
         await replicas.AdvanceAsync(Hour);
         await Task.WhenAll(old.StopAsync(), renamed.StopAsync());
-        IHost later = await replicas.StartAsync("later", jobs => jobs.Add("invoices", "@hourly", replicas.RunAsync));
+        IHost later = await replicas.StartAsync("later", jobs => jobs.AddJob("invoices", "@hourly", replicas.Run));
         await replicas.AdvanceAsync(Hour * 1.5);
         await later.Get<ScheduledJob>().RunNowAsync();
         await replicas.AdvanceAsync(TimeSpan.Zero);
@@ -125,8 +104,8 @@ public sealed class JobSetTests
     public async Task The_newest_schedule_applies_while_its_replica_lives_and_both_sides_report_it()
     {
         await using SetReplicas replicas = new();
-        IHost old = await replicas.StartAsync("old", jobs => jobs.Add("job", "10 * * * *", replicas.RunAsync));
-        IHost canary = await replicas.StartAsync("canary", jobs => jobs.Add("job", "20 * * * *", replicas.RunAsync));
+        IHost old = await replicas.StartAsync("old", jobs => jobs.AddJob("job", "10 * * * *", replicas.Run));
+        IHost canary = await replicas.StartAsync("canary", jobs => jobs.AddJob("job", "20 * * * *", replicas.Run));
         await Eventually.IsTrueAsync("the old replica knows", () =>
             old.Get<JobSet>().GetOverview().First().State!.Expression == "20 * * * *");
 
@@ -171,9 +150,9 @@ public sealed class JobSetTests
         foreach (Tick tick in replicas.Started.Select(run => run.Tick).ToArray()) await replicas.Jobs.GetJob(tick.Job).RunAgainAsync(tick);
         foreach (IHost host in hosts) await HealthAsync(host, health => health.Status == HealthStatus.Healthy);
 
-        void Add(LeaderElectionBuilder jobs)
+        void Add(TenureBuilder jobs)
         {
-            for (int number = 0; number < 6; number++) jobs.Add($"job-{number}", "@hourly", replicas.RunAsync);
+            for (int number = 0; number < 6; number++) jobs.AddJob($"job-{number}", "@hourly", replicas.Run);
         }
     }
 
@@ -182,7 +161,7 @@ public sealed class JobSetTests
     {
         await using SetReplicas replicas = new();
         IHost host = await replicas.StartAsync(
-            "a", jobs => jobs.Add("bad", "@hourly", replicas.RunAsync).Add("good", "@hourly", replicas.RunAsync));
+            "a", jobs => jobs.AddJob("bad", "@hourly", replicas.Run).AddJob("good", "@hourly", replicas.Run));
         using LeaderElection election = Jobs.JobCandidates.OpenJob(host.Services.Election("shop"), "bad");
         IVersionedObject record = election.OpenRecord("schedule");
         VersionedContent intact = (await record.ReadAsync(default))!;

@@ -211,11 +211,10 @@ public sealed class LostLeaseTests : IAsyncLifetime
     {
         string[] steps = ["migrate", "roles", "index"];
         ConcurrentDictionary<string, int> reads = [];
-        _host = Build(services =>
+        _host = Build(shop =>
         {
-            LeaderElectionBuilder shop = UseStore(services.AddLeaderElection("shop"));
             foreach (string step in steps)
-                shop.RunAtStartup(step, (_, lost) => Task.Run(() => _started.Enqueue(step), lost), waitTimeout: 2 * Lease);
+                shop.RunAtStartup<IServiceProvider>(step, (_, lost) => Task.Run(() => _started.Enqueue(step), lost), WaitLong);
         });
         foreach (string name in _host.Services.GetServices<Startup.StartupStep>().Select(step => step.Election))
             _records[name] = new() { BeforeRead = () => Task.FromResult(reads.AddOrUpdate(name, 1, (_, count) => count + 1)) };
@@ -235,10 +234,10 @@ public sealed class LostLeaseTests : IAsyncLifetime
     {
         TaskCompletionSource flushed = new();
         bool areReadsFailing = false;
-        _host = Build(services => UseStore(services.AddLeaderElection("shop"))
-            .RunAtStartup("migrate", MigrateAsync, waitTimeout: 2 * Lease)
-            .RunAtStartup("roles", (_, _) => Task.CompletedTask, waitTimeout: 2 * Lease)
-            .RunAtStartup("index", (_, _) => Task.CompletedTask, waitTimeout: 2 * Lease));
+        _host = Build(shop => shop
+            .RunAtStartup<IServiceProvider>("migrate", MigrateAsync, WaitLong)
+            .RunAtStartup<IServiceProvider>("roles", (_, _) => Task.CompletedTask, WaitLong)
+            .RunAtStartup<IServiceProvider>("index", (_, _) => Task.CompletedTask, WaitLong));
         ConcurrentDictionary<string, int> reads = [];
         string[] leases = [.. _host.Services.GetServices<Startup.StartupStep>().Select(step => step.Election)];
         foreach (string name in leases)
@@ -324,20 +323,11 @@ public sealed class LostLeaseTests : IAsyncLifetime
 
     private async Task StartAfterFirstTicksAsync()
     {
-        _host = Build(services =>
-        {
-            services.AddHealthChecks().AddJobs("shop");
-            UseStore(services.AddJobs("shop", set => (set.MaxConcurrentRuns, set.SourceInterval) = (1, Lease)))
-                .WithFence(_ => new NotingFence(_raised))
-                .AddForEach(
-                    "bill",
-                    (_, _) => Task.FromResult(Enumerable.Range(0, Tenants).Select(tenant => new NamedSchedule($"{tenant}", "@weekly"))),
-                    (_, tick, _, lost) =>
-                    {
-                        _started.Enqueue(tick.Job);
-                        return _work(lost);
-                    });
-        });
+        _host = Build(shop => shop
+            .Configure(options => options.ConfigureJobSet(set => (set.MaxConcurrentRuns, set.SourceInterval) = (1, Lease)))
+            .ConfigureElections(set => set.WithFence(_ => new NotingFence(_raised)))
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult(Enumerable.Range(0, Tenants).Select(tenant => $"{tenant}")))
+            .AddTenantJob<IServiceProvider>("bill", "@weekly", BillAsync, job => job.Attempts = 1));
         await _host.StartAsync();
         await PassUntilAsync("the first wait has begun", () =>
             Dispatcher.GetJobs().Count(job => job.Known.LossWait is not null) == Tenants);
@@ -345,18 +335,26 @@ public sealed class LostLeaseTests : IAsyncLifetime
         await PassUntilAsync(
             "each tenant has run",
             () => Dispatcher.GetJobs().All(job => job is { Visit: null, State.Last.Status: RunStatus.Succeeded }));
+
+        Task BillAsync(IServiceProvider services, string tenant, CancellationToken lost)
+        {
+            _started.Enqueue(tenant);
+            return _work(lost);
+        }
     }
 
-    private LeaderElectionBuilder UseStore(LeaderElectionBuilder election) => election
+    private static void WaitLong(StartupStepOptions step) => step.WaitTimeout = 2 * Lease;
+
+    private void UseStore(LeaderElectionBuilder election) => election
         .Configure(options => options.LeaseDuration = Lease)
         .UseRecords(
             (_, name) => _records.GetOrAdd(name, _ => new()),
             records => (records.WaitIfMissing, records.AttemptTimeout) = (true, TimeSpan.FromMinutes(5)));
 
-    private IHost Build(Action<IServiceCollection> add)
+    private IHost Build(Action<TenureBuilder> add)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        add(builder.Services.AddSingleton(ElectionRuntime.Of(_clock)));
+        add(builder.Services.AddSingleton(ElectionRuntime.Of(_clock)).AddTenure("shop").WithoutDatabase(UseStore));
         return builder.Build();
     }
 

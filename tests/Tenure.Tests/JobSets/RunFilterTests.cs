@@ -18,7 +18,7 @@ public sealed class RunFilterTests : IAsyncLifetime
     public async Task DisposeAsync() => await _replicas.DisposeAsync();
 
     [Theory]
-    [InlineData("set", "acme")]
+    [InlineData("tenant job", "acme")]
     [InlineData("names", "acme")]
     [InlineData("job", "none")]
     [InlineData("partitions", "none")]
@@ -29,31 +29,40 @@ public sealed class RunFilterTests : IAsyncLifetime
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         IServiceCollection services = builder.Services.UseInMemoryElections().AddSingleton(created).AddScoped(_ => new List<string>())
             .ConfigureAll<GroupOptions>(group => group.SettleTime = TimeSpan.Zero);
-        LeaderElectionBuilder election = kind switch
+        if (kind == "job") Shop().AddJob<Work>("bill", "@every 1s", (_, _) => Task.CompletedTask);
+        if (kind == "tenant job")
         {
-            "set" => services.AddJobs("shop").AddForEach<Work, Source>("bill"),
-            "names" => services.AddLeaderElection("shop").RunForEachName<Work, Source>(),
-            "job" => services.AddLeaderElection("shop").RunOnSchedule<Work>("@every 1s"),
-            "partitions" => services.AddLeaderElection("shop").RunForEachPartition<Work>(1),
-            _ => services.AddLeaderElection("shop").RunWhileLeader<Work>(),
-        };
-        election.AddRunFilter(async (context, next) =>
-        {
-            await Task.Yield();
-            Ambient.Value += context.Tenant ?? "none";
-            context.Services.GetRequiredService<List<string>>().Add("first");
-            await next(context);
-        }).AddRunFilter<SecondFilter>();
+            Shop().UseTenants<Source>((source, token) => source.GetNamesAsync(token))
+                .AddTenantJob<Work>("bill", "@every 1s", (_, _, _) => Task.CompletedTask);
+        }
+
+        if (kind == "names") Election().RunForEachName<Work, Source>();
+        if (kind == "partitions") Election().RunForEachPartition<Work>(1);
+        if (kind == "leader") Election().RunWhileLeader<Work>();
         using IHost host = builder.Build();
         await host.StartAsync();
 
         (await created.Task.WaitAsync(Eventually.Deadline)).ShouldBe($"{tenant}: first, second after 1");
         await host.StopAsync();
+
+        TenureBuilder Shop() =>
+            services.AddTenure("shop").WithoutDatabase(election => election.UseInMemory()).AddFilter(FirstAsync).AddFilter<SecondFilter>();
+
+        LeaderElectionBuilder Election() => services.AddLeaderElection("shop").AddRunFilter(FirstAsync).AddRunFilter<SecondFilter>();
+
+        static async Task FirstAsync(RunFilterContext context, RunFilterDelegate next)
+        {
+            await Task.Yield();
+            Ambient.Value += context.Tenant ?? "none";
+            context.Services.GetRequiredService<List<string>>().Add("first");
+            await next(context);
+        }
     }
 
     [Fact]
     public async Task A_filter_that_cannot_be_created_stops_the_start() =>
-        (await Should.ThrowAsync<OptionsValidationException>(_replicas.StartAsync("a", jobs => jobs.AddRunFilter<SecondFilter>())))
+        (await Should.ThrowAsync<OptionsValidationException>(
+            _replicas.StartAsync("a", jobs => jobs.AddJob("job", "@hourly", _replicas.Run).AddFilter<SecondFilter>())))
         .Message.ShouldContain("SecondFilter needs a");
 
     [Theory]
@@ -149,8 +158,8 @@ public sealed class RunFilterTests : IAsyncLifetime
     }
 
     private Task<IHost> StartAsync(Func<RunFilterContext, RunFilterDelegate, Task> filter, Action<ScheduleOptions>? configure = null) =>
-        _replicas.StartAsync("a", jobs => jobs
-            .ConfigureDefaults(job => job.Attempts = 3).Add("job", Hour, _replicas.RunAsync, configure).AddRunFilter(filter));
+        _replicas.StartAsync("a", jobs => jobs.Configure(options => options.ConfigureJobDefaults(job => job.Attempts = 3))
+            .AddJob("job", "@hourly", _replicas.Run, configure).AddFilter(filter));
 
     private async Task NoteAsync(RunFilterContext context, RunFilterDelegate next)
     {
@@ -175,23 +184,18 @@ public sealed class RunFilterTests : IAsyncLifetime
         }
     }
 
-    private sealed class Work : IScheduledWork, IPartitionWork, ILeaderWork
+    private sealed class Work : IPartitionWork, ILeaderWork
     {
         public Work(List<string> steps, TaskCompletionSource<string> created) =>
             created.TrySetResult($"{Ambient.Value}: {string.Join(", ", steps)}");
-
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) => Task.CompletedTask;
 
         public Task RunAsync(Partition partition, Leadership leadership, CancellationToken lost) => Task.CompletedTask;
 
         public Task RunAsync(Leadership leadership, CancellationToken lost) => Task.CompletedTask;
     }
 
-    private sealed class Source : IScheduleSource, INameSource
+    private sealed class Source : INameSource
     {
-        public Task<IEnumerable<NamedSchedule>> GetSchedulesAsync(CancellationToken cancellationToken) =>
-            Task.FromResult<IEnumerable<NamedSchedule>>([new("acme", "@every 1s")]);
-
         public Task<IEnumerable<string>> GetNamesAsync(CancellationToken cancellationToken) =>
             Task.FromResult<IEnumerable<string>>(["acme"]);
     }

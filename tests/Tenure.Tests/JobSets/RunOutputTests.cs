@@ -22,7 +22,7 @@ public sealed class RunOutputTests : IAsyncLifetime
         TaskCompletionSource fail = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _replicas.Work = ImportAsync;
         await StartAsync();
-        await _replicas.StartAsync("web", _ => { });
+        await _replicas.StartWithoutJobsAsync();
 
         _replicas.Clock.Advance(Hour);
         await _replicas.StartsAsync(3);
@@ -70,7 +70,7 @@ public sealed class RunOutputTests : IAsyncLifetime
         await _replicas.AdvanceAsync(Hour);
         (await OutputAsync(output => output.Lines.Count == 1)).Lines[0].Message.ShouldEndWith("see inner ---> FormatException: secret");
         await _host!.StopAsync();
-        await _replicas.StartAsync("web", _ => { });
+        await _replicas.StartWithoutJobsAsync();
 
         await _replicas.Jobs.GetJob("job").RemoveAsync();
 
@@ -91,9 +91,9 @@ public sealed class RunOutputTests : IAsyncLifetime
     }
 
     private async Task StartAsync() => _host = await _replicas.StartAsync("a", jobs => jobs
-        .Add("job", Hour, _replicas.RunAsync, job => job.KeepOutput = true)
-        .Add("other", Hour, _replicas.RunAsync, job => job.KeepOutput = true)
-        .Add("off", Hour, _replicas.RunAsync));
+        .AddJob("job", "@hourly", _replicas.Run, job => job.KeepOutput = true)
+        .AddJob("other", "@hourly", _replicas.Run, job => job.KeepOutput = true)
+        .AddJob("off", "@hourly", _replicas.Run));
 
     private void Log(string text, Exception? error = null) =>
         _host!.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Shop").Log(LogLevel.Warning, 0, text, error, (line, _) => line);

@@ -1,24 +1,26 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using static Tenure.Tests.JobSets.SetReplicas;
 
 namespace Tenure.Tests.JobSets;
 
-/// <summary>A job for each schedule of a source.</summary>
+/// <summary>A job for each tenant, which is hourly unless the tenant has a schedule of its own.</summary>
 public sealed class ScheduleSourceTests
 {
-    private volatile NamedSchedule[]? _schedules;
+    private volatile string[]? _tenants;
+    private volatile Dictionary<string, Schedule> _schedules = [];
 
     [Fact]
     public async Task Each_name_has_its_own_ticks_and_follows_its_source()
     {
         await using SetReplicas replicas = new();
-        _schedules = [new("acme", "0 3 * * *", "Europe/Berlin"), new("a/b", "@hourly")];
+        _tenants = ["acme", "a/b"];
+        _schedules = new() { ["acme"] = new("0 3 * * *", "Europe/Berlin") };
         await StartAsync(replicas);
         await replicas.AdvanceAsync(Hour * 2);
 
-        _schedules = [new("acme", "30 3 * * *"), new("new", "0 4 * * *")];
+        _tenants = ["acme", "new"];
+        _schedules = new() { ["acme"] = new("30 3 * * *"), ["new"] = new("0 4 * * *") };
         await replicas.AdvanceAsync(Hour * 2);
 
         replicas.Ticks.ShouldBe(["bill:a%2Fb 01:00", "bill:a%2Fb 02:00", "bill:acme 02:00", "bill:acme 03:30", "bill:new 04:00"]);
@@ -33,11 +35,11 @@ public sealed class ScheduleSourceTests
     {
         await using SetReplicas replicas = new();
         replicas.Work = (_, _) => throw new IOException();
-        _schedules = [new("a", "@daily"), new("b", "@hourly")];
+        _tenants = ["a", "b"];
         await StartAsync(replicas);
         await replicas.AdvanceAsync(Hour);
 
-        _schedules = [new("a", "@daily")];
+        _tenants = ["a"];
         await replicas.Jobs.RefreshAsync();
 
         await replicas.LogsAsync("job 'bill:b' has left its source, so 1 failed or waiting ticks stay undone");
@@ -47,33 +49,32 @@ public sealed class ScheduleSourceTests
     public async Task One_refresh_reaches_all_replicas()
     {
         await using SetReplicas replicas = new();
-        _schedules = [new("a", "@daily")];
+        _tenants = ["a"];
         IHost other = await StartAsync(replicas);
         await StartAsync(replicas);
 
-        _schedules = [new("a", "@daily"), new("b", "@daily")];
+        _tenants = ["a", "b"];
         await replicas.Jobs.RefreshAsync();
 
         (await ReportsAsync(other, ": 2 jobs")).Status.ShouldBe(HealthStatus.Healthy);
     }
 
     [Fact]
-    public async Task A_wrong_entry_stops_that_name_alone_and_is_reported()
+    public async Task A_wrong_entry_concerns_that_name_alone_which_keeps_its_last_valid_schedule()
     {
         await using SetReplicas replicas = new();
-        _schedules =
-        [
-            new("good", "@hourly"), new("good", "@hourly"), new("cron", "61 * * * *"), new("zone", "@hourly", "Mars/Olympus"),
-            new("twice", "@hourly"), new("twice", "@daily"), new("", "@hourly"), null!,
-        ];
+        _tenants = ["good", "good", "cron", "zone", "", null!];
+        _schedules = new() { ["cron"] = new("30 * * * *"), ["zone"] = new("15 * * * *", "Mars/Olympus") };
         IHost host = await StartAsync(replicas);
 
+        _schedules = new(_schedules) { ["cron"] = new("61 * * * *") };
+        await Should.ThrowAsync<FormatException>(() => replicas.Jobs.RefreshAsync());
         await replicas.AdvanceAsync(Hour);
 
-        replicas.Ticks.ShouldBe(["bill:good 01:00"]);
-        HealthReportEntry health = await ReportsAsync(host, "'bill:cron': Expression: '61 * * * *' is not a valid cron expression");
-        health.Description.ShouldNotBeNull().ShouldMatch("several different schedules.*Mars/Olympus.*2 names that are ignored");
-        await replicas.LogsAsync("job 'bill:zone' does not run until its source is corrected");
+        replicas.Ticks.ShouldBe(["bill:cron 00:30", "bill:good 01:00", "bill:zone 01:00"]);
+        HealthReportEntry health = await ReportsAsync(host, "'61 * * * *' is not a valid cron expression");
+        health.Description.ShouldNotBeNull().ShouldMatch("Mars/Olympus.*2 names that are ignored");
+        await replicas.LogsAsync("Mars/Olympus");
     }
 
     [Theory]
@@ -82,10 +83,10 @@ public sealed class ScheduleSourceTests
     public async Task A_source_that_fails_keeps_its_jobs(int? count, string reason)
     {
         await using SetReplicas replicas = new();
-        _schedules = [new("acme", "@hourly")];
+        _tenants = ["acme"];
         IHost host = await StartAsync(replicas);
 
-        _schedules = count is null ? null : new NamedSchedule[count.Value];
+        _tenants = count is null ? null : new string[count.Value];
         (await Should.ThrowAsync<InvalidOperationException>(() => replicas.Jobs.RefreshAsync())).Message.ShouldContain(reason);
         replicas.Clock.Advance(Hour);
 
@@ -97,12 +98,12 @@ public sealed class ScheduleSourceTests
     public async Task A_list_that_loses_most_names_applies_after_three_reads_in_which_none_returns()
     {
         await using SetReplicas replicas = new();
-        _schedules = [new("a", "@hourly"), new("b", "@hourly"), new("c", "@hourly")];
+        _tenants = ["a", "b", "c"];
         IHost host = await StartAsync(replicas);
 
         foreach (string survivor in new[] { "b", "a", "a" })
         {
-            _schedules = [new(survivor, "@hourly")];
+            _tenants = [survivor];
             await replicas.AdvanceAsync(Hour);
         }
 
@@ -116,13 +117,14 @@ public sealed class ScheduleSourceTests
     public async Task Added_names_and_changed_schedules_apply_while_a_removal_is_in_doubt()
     {
         await using SetReplicas replicas = new();
-        _schedules = [new("a", "@hourly"), new("b", "@hourly"), new("c", "@hourly")];
+        _tenants = ["a", "b", "c"];
         await StartAsync(replicas);
 
-        _schedules = [new("a", "@daily")];
+        _tenants = ["a"];
+        _schedules = new() { ["a"] = new("@daily") };
         foreach (string added in new[] { "x", "y", "z" })
         {
-            _schedules = [.. _schedules, new(added, "@hourly")];
+            _tenants = [.. _tenants, added];
             await replicas.Jobs.RefreshAsync();
         }
 
@@ -132,8 +134,10 @@ public sealed class ScheduleSourceTests
 
     private async Task<IHost> StartAsync(SetReplicas replicas)
     {
-        IHost host = await replicas.StartAsync($"replica-{Guid.NewGuid():n}", jobs =>
-            jobs.AddForEach("bill", (_, _) => Task.FromResult<IEnumerable<NamedSchedule>>(_schedules!), replicas.RunAsync));
+        IHost host = await replicas.StartAsync($"replica-{Guid.NewGuid():n}", jobs => jobs
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult(_tenants!))
+            .AddTenantJob("bill", "@hourly", replicas.RunForTenant)
+            .UseTenantSchedules<IServiceProvider>("bill", (_, _) => Task.FromResult(_schedules)));
         await HealthAsync(host, health => health.Data["jobs"] is > 0 && health.Data["unread"] is 0);
         return host;
     }

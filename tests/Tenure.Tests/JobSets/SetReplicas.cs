@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Tenure.Tests.Hosting;
+using Tenure.Tests.Schedules;
 
 namespace Tenure.Tests.JobSets;
 
@@ -31,34 +32,38 @@ internal sealed class SetReplicas : IAsyncDisposable
 
     public JobSet Jobs => _hosts[^1].Get<JobSet>();
 
-    public Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
-    {
-        Func<Tick, CancellationToken, Task> work = Work;
-        Started.Enqueue((tick, leadership.Token.Holder));
-        return work(tick, lost);
-    }
+    /// <summary>The code of a job.</summary>
+    public Func<IServiceProvider, Tick, CancellationToken, Task> Run =>
+        (_, tick, lost) => RunAsync(tick, Leadership.Current!.Token.Holder, lost);
 
-    /// <summary>Returns when the host has read all of its jobs. It reads a source again only on request.</summary>
-    public async Task<IHost> StartAsync(string id, Action<LeaderElectionBuilder> add, int slots = 10, string set = "shop")
+    public Func<IServiceProvider, string, Tick, CancellationToken, Task> RunForTenant => (scope, _, tick, lost) => Run(scope, tick, lost);
+
+    /// <summary>
+    /// Returns when the host of the application "shop" has read all of its jobs. It reads a source again only on request. By default a tick
+    /// has one attempt, and keeps no message.
+    /// </summary>
+    public async Task<IHost> StartAsync(string id, Action<TenureBuilder> add, int slots = 10)
     {
-        IHost host = await StartHostAsync(services =>
-        {
-            add(services.AddJobs(set, Limit).Configure(options => Configure(options, id)));
-            services.AddHealthChecks().AddJobs(set);
-        });
+        IHost host = await StartHostAsync(services => add(services.AddTenure("shop")
+            .WithoutDatabase(election => election.UseInMemory().Configure(options => Configure(options, id)))
+            .Configure(options =>
+            {
+                options.ConfigureJobSet(set => (set.MaxConcurrentRuns, set.SourceInterval) = (slots, Hour));
+                options.ConfigureJobDefaults(job => (job.Attempts, job.KeepErrorMessages) = (1, false));
+            })));
         await HealthAsync(host, health => health.Data["unread"] is 0);
         return host;
-
-        void Limit(JobSetOptions options)
-        {
-            options.MaxConcurrentRuns = slots;
-            options.SourceInterval = Hour;
-        }
     }
 
-    /// <summary>Starts a replica that holds the job's lease all the time.</summary>
-    public Task<IHost> StartPermanentAsync(string id, string job, string expression) =>
-        StartHostAsync(services => services.AddLeaderElection(job, options => Configure(options, id)).RunOnSchedule(expression, RunAsync));
+    /// <summary>Starts a replica of the application that has none of the test's jobs.</summary>
+    public Task<IHost> StartWithoutJobsAsync() => StartAsync("web", jobs => jobs.AddJob("unrelated", Schedule.Never, Run));
+
+    /// <summary>Starts a replica that holds the lease of "job" all the time.</summary>
+    public Task<IHost> StartPermanentAsync(string id, ScheduleOptions job, Action<LeaderElectionOptions>? configure = null) =>
+        StartHostAsync(services => PermanentJob.AddTo(
+            services.AddLeaderElection("job", configure).Configure(options => options.CandidateId = id),
+            job,
+            (_, tick, lost) => RunAsync(tick, id, lost)));
 
     public Task AdvanceAsync(TimeSpan duration) => _hosts[^1].Services.AdvanceJobsAsync(duration, Clock.Advance);
 
@@ -94,6 +99,13 @@ internal sealed class SetReplicas : IAsyncDisposable
         options.LeaseDuration = 5 * Eventually.Deadline;
         options.DrainTimeout = TimeSpan.FromSeconds(1);
         options.RetryDelay = TimeSpan.FromMilliseconds(100);
+    }
+
+    private Task RunAsync(Tick tick, string replica, CancellationToken lost)
+    {
+        Func<Tick, CancellationToken, Task> work = Work;
+        Started.Enqueue((tick, replica));
+        return work(tick, lost);
     }
 
     private async Task<IHost> StartHostAsync(Action<IServiceCollection> add)

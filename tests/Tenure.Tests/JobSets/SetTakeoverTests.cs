@@ -27,10 +27,10 @@ public sealed class SetTakeoverTests : IAsyncLifetime
         await _replicas.StartsAsync(1);
         _replicas.Clock.Advance(Hour + TimeSpan.FromSeconds(10));
 
-        void Add(LeaderElectionBuilder jobs) => jobs.WithFence(_ => _fence)
-            .Add("busy", Schedule.Never, _replicas.RunAsync)
-            .Add("older", "59 * * * *", _replicas.RunAsync)
-            .Add("begun", "@hourly", _replicas.RunAsync, job => job.Attempts = 3);
+        void Add(TenureBuilder jobs) => jobs.ConfigureElections(set => set.WithFence(_ => _fence))
+            .AddJob("busy", Schedule.Never, _replicas.Run)
+            .AddJob("older", "59 * * * *", _replicas.Run)
+            .AddJob("begun", "@hourly", _replicas.Run, job => job.Attempts = 3);
     }
 
     public async Task DisposeAsync() => await _replicas.DisposeAsync();

@@ -15,11 +15,12 @@ public sealed class LocalPauseTests
         using IHost host = builder.Build();
         LeaderElection election = host.Services.Election("job");
         using SingleJob job = new(election, new() { Expression = "@daily" }, TimeProvider.System, election.Logger);
-        ScheduledJob controls = job.OpenControls();
-        await controls.PauseAsync();
+        ScheduledJob controls = new(election);
         await using Leadership leadership = await election.CampaignAsync();
         Task running = job.Runner.RunAsync(leadership, (run, _) => run.ExecuteAsync(_ => Task.CompletedTask), default);
-        await Eventually.IsTrueAsync("the leader has read the record", () => job.Runner.Remembered is not null);
+        await Eventually.HasAsync("the job's record", controls.GetStatusAsync);
+        await controls.PauseAsync();
+        await Eventually.IsTrueAsync("the leader knows of the pause", () => job.Runner.Remembered is { IsPaused: true });
         await leadership.ResignAsync();
         await running;
 

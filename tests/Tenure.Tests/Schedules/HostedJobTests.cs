@@ -9,15 +9,10 @@ public sealed class HostedJobTests
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     [Fact]
-    public async Task A_failed_run_is_logged_and_stored_without_its_message_and_keeps_the_leadership()
+    public async Task A_failed_run_is_logged_and_stored_and_is_retried_after_growing_delays()
     {
         await using Replicas replicas = new();
-        HashSet<Leadership?> leaderships = [];
-        replicas.Work = (tick, _, _) =>
-        {
-            leaderships.Add(Leadership.Current);
-            return tick.Attempt < 3 ? throw new IOException("customer 4711") : Task.CompletedTask;
-        };
+        replicas.Work = (tick, _, _) => tick.Attempt < 3 ? throw new IOException("customer 4711") : Task.CompletedTask;
         await replicas.StartAsync("@hourly", job => job.Attempts = 5);
 
         await replicas.AdvanceAsync(Hour * 1.5);
@@ -26,7 +21,6 @@ public sealed class HostedJobTests
         status.Runs.Select(run => (run.Result, run.Error, run.Started.Second))
             .ShouldBe([(RunResult.Succeeded, null, 30), (RunResult.Failed, "IOException", 10), (RunResult.Failed, "IOException", 0)]);
         status.GetNextTicks().Take(2).Select(tick => tick.Hour).ShouldBe([2, 3]);
-        leaderships.ShouldHaveSingleItem().ShouldNotBeNull().LossReason.ShouldBeNull();
         await replicas.LogsAsync("succeeded");
         replicas.Log.Lines.Count(line => line is { Level: LogLevel.Error, Trace.Message: "customer 4711" }).ShouldBe(2);
     }
@@ -39,9 +33,9 @@ public sealed class HostedJobTests
         TaskCompletionSource finish = new();
         replicas.Work = (_, _, lost) => finish.Task.WaitAsync(lost);
         IHost first = await replicas.StartAsync("@hourly");
-        await replicas.StartAsync("@hourly");
         replicas.Clock.Advance(Hour);
         await replicas.StartsAsync(1);
+        await replicas.StartAsync("@hourly");
 
         Task stopped = first.StopAsync();
         await replicas.LogsAsync("lets tick 2027-01-01T01:00:00Z run for up to");
@@ -50,7 +44,7 @@ public sealed class HostedJobTests
         await stopped;
         await replicas.AdvanceAsync(TimeSpan.Zero);
 
-        (await replicas.StatusAsync()).Runs.Select(run => (run.Result, run.CandidateId[..9]))
+        (await replicas.StatusAsync()).Runs.Select(run => (run.Result, run.CandidateId))
             .ShouldBe([(RunResult.Succeeded, "replica-1"), (RunResult.Succeeded, "replica-0")]);
     }
 
@@ -81,29 +75,6 @@ public sealed class HostedJobTests
         await using Leadership other = await replicas.Elections.TakeOverAsync("job").WaitAsync(Eventually.Deadline);
 
         await replicas.StatusAsync(status => status.Runs[0].Result == RunResult.Interrupted);
-    }
-
-    [Fact]
-    [Trait("Category", "Liveness")]
-    public async Task A_standby_finishes_its_run_before_it_hands_over()
-    {
-        await using Replicas replicas = new();
-        TaskCompletionSource finish = new();
-        replicas.Work = (_, _, lost) => finish.Task.WaitAsync(lost);
-        await replicas.StartAsync("@hourly", election: Prefer(Preference.Standby));
-        replicas.Clock.Advance(Hour);
-        await replicas.StartsAsync(1);
-
-        Task<IHost> preferred = replicas.StartAsync("@hourly", election: Prefer(Preference.Preferred));
-        await replicas.LogsAsync("lets tick");
-        finish.SetResult();
-
-        JobStatus ended = await replicas.StatusAsync(status => status.Runs[0].Result != RunResult.Running);
-        ended.Runs[0].Result.ShouldBe(RunResult.Succeeded);
-        await preferred;
-
-        static Action<LeaderElectionBuilder> Prefer(Preference preference) =>
-            election => election.Configure(options => options.Preference = preference);
     }
 
     [Fact]
@@ -145,6 +116,59 @@ public sealed class HostedJobTests
     }
 
     [Fact]
+    public async Task A_rename_is_rolled_out_and_back_and_each_tick_starts_once()
+    {
+        await using Replicas replicas = new();
+        IHost running = await replicas.StartAsync("@hourly");
+        foreach ((string name, string? former) in new[] { ("new", "job"), ("new", null), ("newer", "new"), ("job", null) })
+        {
+            IHost next = replicas.Build(name, "@hourly", job => job.FormerName = former);
+            await next.StartAsync();
+            await replicas.AdvanceAsync(Hour);
+            await running.StopAsync();
+            await replicas.AdvanceAsync(Hour);
+            running = next;
+        }
+
+        replicas.Started.Select(tick => tick.Id)
+            .ShouldBe(Enumerable.Range(1, 8).Select(hour => $"job/2027-01-01T0{hour}:00:00Z"));
+        (await replicas.StatusAsync()).Name.ShouldBe("newer");
+    }
+
+    [Fact]
+    public async Task A_retry_that_is_requested_and_then_cancelled_starts_no_other_run()
+    {
+        await using Replicas replicas = new();
+        replicas.Work = (_, _, _) => throw new IOException();
+        IHost host = await replicas.StartAsync("@hourly", job => job.Attempts = 2);
+        await replicas.AdvanceAsync(Hour);
+        await host.StopAsync();
+
+        await replicas.Job.RunAgainAsync(replicas.Started[0]);
+        (await replicas.Job.CancelRunAsync()).ShouldBeTrue();
+        await replicas.StartAsync("@hourly");
+        await replicas.AdvanceAsync(Hour / 2);
+
+        replicas.Started.Count.ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData("job", null)]
+    [InlineData("new", "job")]
+    public async Task A_job_is_paused_and_requested_before_its_first_start(string name, string? former)
+    {
+        await using Replicas replicas = new();
+        IHost host = replicas.Build(name, "@hourly", job => job.FormerName = former);
+
+        await replicas.Job.PauseAsync();
+        await replicas.Job.RunNowAsync();
+        await host.StartAsync();
+        await replicas.AdvanceAsync(3 * Hour);
+
+        replicas.Started.Select(tick => (tick.Job, tick.IsManual)).ShouldBe([("job", true)]);
+    }
+
+    [Fact]
     public async Task A_job_that_nobody_has_led_has_no_status_and_cannot_be_changed()
     {
         using LeaderElection election = LeaderElection.CreateInMemory("typo", new InMemoryElections());
@@ -152,16 +176,5 @@ public sealed class HostedJobTests
 
         (await job.GetStatusAsync()).ShouldBeNull();
         (await Should.ThrowAsync<LeaderElectionException>(job.PauseAsync())).Message.ShouldStartWith("Job 'typo' does not exist");
-    }
-
-    [Fact]
-    public async Task A_job_runs_beside_other_works_of_its_election()
-    {
-        await using Replicas replicas = new();
-        await replicas.StartAsync("@hourly", election: election => election.RunWhileLeader((_, _) => Task.CompletedTask));
-
-        await replicas.AdvanceAsync(Hour * 2);
-
-        replicas.Times.ShouldBe(["01 01:00", "01 02:00"]);
     }
 }

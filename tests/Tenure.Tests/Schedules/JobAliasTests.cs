@@ -70,6 +70,17 @@ public sealed class JobAliasTests : IDisposable
     }
 
     [Fact]
+    public async Task A_job_whose_fence_keeps_one_token_is_not_renamed()
+    {
+        ScheduledJob job = await _store.AddJobAsync("a");
+        await new ScheduleDocument(_store.Open("a")).UpdateAsync(seen => seen.State! with { HasFixedName = true }, default);
+
+        (await Should.ThrowAsync<LeaderElectionException>(job.RenameAsync("b"))).Message.ShouldContain("its fence");
+
+        (await RecordOf("b")).ShouldBeNull();
+    }
+
+    [Fact]
     public async Task A_job_that_does_not_exist_takes_no_name()
     {
         await Should.ThrowAsync<LeaderElectionException>(Job("typo").RenameAsync("b"));

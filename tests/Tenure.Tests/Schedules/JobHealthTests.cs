@@ -8,10 +8,10 @@ using static Tenure.Tests.Schedules.MonitoredJob;
 
 namespace Tenure.Tests.Schedules;
 
-/// <summary>What the health check of an election says about its job, on the leader and on standbys.</summary>
+/// <summary>What the health of a job that holds its lease all the time says, on the leader and on standbys.</summary>
 public sealed class JobHealthTests : IAsyncLifetime
 {
-    private readonly MonitoredJob _job = new("report");
+    private readonly MonitoredJob _job = new("report") { IsPermanent = true };
 
     public Task InitializeAsync() => Task.CompletedTask;
 

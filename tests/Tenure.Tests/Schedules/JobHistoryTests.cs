@@ -36,7 +36,7 @@ public sealed class JobHistoryTests : IDisposable
     [Fact]
     public async Task Only_a_message_that_is_kept_costs_a_request()
     {
-        await RunAsync(1, new(), new IOException("secret"));
+        await RunAsync(1, new() { KeepErrorMessages = false }, new IOException("secret"));
         await RunAsync(1, new() { KeepErrorMessages = true });
         Requests.ShouldBeEmpty();
 
@@ -120,6 +120,7 @@ public sealed class JobHistoryTests : IDisposable
     {
         if (await Job.GetStatusAsync() is null) await _store.AddJobAsync("job");
         options.Expression = "@daily";
+        options.Attempts = 1;
         options.Missed = MissedTicks.All;
         _clock.Advance(TimeSpan.FromDays(days));
         LeaderElection election = _store.Open("job");

@@ -12,15 +12,17 @@ public sealed class JobRegistrationTests
     private readonly HostApplicationBuilder _builder = Host.CreateEmptyApplicationBuilder(null);
     private readonly FakeTimeProvider _clock = new();
     private readonly List<Session> _sessions = [];
+    private readonly TenureBuilder _shop;
 
-    public JobRegistrationTests() => _builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton(_sessions).AddScoped<Session>();
+    public JobRegistrationTests() => _shop = _builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton(_sessions)
+        .AddScoped<Session>().AddTenure("shop").WithoutDatabase(election => election.UseInMemory());
 
     [Fact]
     public async Task Each_run_has_a_scope_of_its_own_and_each_job_has_its_name()
     {
         _builder.Services.UseInMemoryElections();
-        _builder.Services.AddLeaderElection("a").RunOnSchedule<Job>(TimeSpan.FromHours(12));
-        _builder.Services.AddLeaderElection("b").RunOnSchedule<Job>(Section("Job=@daily"));
+        _shop.AddJob<Job>("a", "@every 12h", (job, _) => job.RunAsync())
+            .AddJob<Job>("b", "@daily", (job, _) => job.RunAsync());
         using IHost host = _builder.Build();
         await host.StartAsync();
 
@@ -34,16 +36,18 @@ public sealed class JobRegistrationTests
     }
 
     [Theory]
-    [InlineData("Other=1", "Job 'a': the configuration has no section Job.")]
-    [InlineData("Job:Cron=@daily", "Job 'a': Job:Cron is not an option of a schedule")]
-    [InlineData("Job:Expression=0 0 30 2 *", "Job 'a': Expression: '0 0 30 2 *' never comes")]
-    [InlineData("Job=@daily;Job:TimeZone=Berlin", "Job 'a': TimeZone: 'Berlin' is not a time zone")]
-    [InlineData("Job=@daily;Job:Attempts=0", "Job 'a': Attempts: it must be from 1 to 1000.")]
-    [InlineData("Job=@daily;Job:Missed=Some", "Job 'a': Job:Missed: 'Some' must be one of Latest, All, None.")]
-    [InlineData("Job=@daily;Job:RetryDelay=30", "Job 'a': Job:RetryDelay: '30' must be a duration")]
-    public async Task A_host_with_a_bad_schedule_does_not_start(string settings, string message)
+    [InlineData("a:Cron=@daily", "Job 'a': Jobs:a:Cron is not an option of a schedule")]
+    [InlineData("a:Expression=0 0 30 2 *", "Job 'a': Expression: '0 0 30 2 *' never comes")]
+    [InlineData("a:TimeZone=Berlin", "Job 'a': TimeZone: 'Berlin' is not a time zone")]
+    [InlineData("a:Attempts=0", "Job 'a': Attempts: it must be from 1 to 1000.")]
+    [InlineData("a:Missed=Some", "Job 'a': Jobs:a:Missed: 'Some' must be one of Latest, All, None.")]
+    [InlineData("a:RetryDelay=30", "Job 'a': Jobs:a:RetryDelay: '30' must be a duration")]
+    public async Task A_host_with_a_bad_schedule_does_not_start(string setting, string message)
     {
-        _builder.Services.AddLeaderElection("a").UseInMemory().RunOnSchedule<Job>(Section(settings));
+        string[] pair = setting.Split('=');
+        _builder.Configuration.AddInMemoryCollection([new($"Jobs:{pair[0]}", pair[1])]);
+        _shop.AddJob<Job>("a", "@daily", (job, _) => job.RunAsync())
+            .Configure(options => options.ConfigureJobs(_builder.Configuration.GetSection("Jobs")));
         using IHost host = _builder.Build();
 
         OptionsValidationException refused = await Should.ThrowAsync<OptionsValidationException>(host.StartAsync());
@@ -54,17 +58,11 @@ public sealed class JobRegistrationTests
     [Fact]
     public async Task A_host_does_not_start_if_it_cannot_create_the_job()
     {
-        _builder.Services.AddLeaderElection("a").UseInMemory().RunOnSchedule<NeedyJob>("@daily");
+        _shop.AddJob<NeedyJob>("a", "@daily", (job, _) => Task.FromResult(job.Address));
         using IHost host = _builder.Build();
 
         (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldContain("NeedyJob needs a Uri");
     }
-
-    [Fact]
-    public void An_election_has_one_job() =>
-        Should.Throw<InvalidOperationException>(
-            () => _builder.Services.AddLeaderElection("a").RunOnSchedule<Job>("@daily").RunOnSchedule<Job>("@hourly"))
-            .Message.ShouldStartWith("Election 'a' already has a job");
 
     [Theory]
     [InlineData(true, "The container's TimeProvider has not moved")]
@@ -72,7 +70,7 @@ public sealed class JobRegistrationTests
     public async Task A_test_that_is_set_up_wrongly_is_notified(bool hasRealLeases, string message)
     {
         if (hasRealLeases) _builder.Services.UseInMemoryElections();
-        _builder.Services.AddLeaderElection("a").UseInMemory().RunOnSchedule<Job>("@daily");
+        _shop.AddJob<Job>("a", "@daily", (job, _) => job.RunAsync());
         using IHost host = _builder.Build();
         await host.StartAsync();
 
@@ -82,11 +80,6 @@ public sealed class JobRegistrationTests
         await host.StopAsync();
     }
 
-    private static IConfigurationSection Section(string settings) => new ConfigurationBuilder()
-        .AddInMemoryCollection(settings.Split(';').Select(line => line.Split('=')).ToDictionary(pair => pair[0], string? (pair) => pair[1]))
-        .Build()
-        .GetSection("Job");
-
     private sealed class Session : IDisposable
     {
         public bool IsDisposed { get; private set; }
@@ -94,17 +87,14 @@ public sealed class JobRegistrationTests
         public void Dispose() => IsDisposed = true;
     }
 
-    private sealed class Job(Session session, List<Session> sessions) : IScheduledWork
+    private sealed class Job(Session session, List<Session> sessions)
     {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost)
+        public Task RunAsync()
         {
             lock (sessions) sessions.Add(session);
             return Task.CompletedTask;
         }
     }
 
-    private sealed class NeedyJob(Uri address) : IScheduledWork
-    {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) => Task.FromResult(address);
-    }
+    private sealed record NeedyJob(Uri Address);
 }

@@ -42,7 +42,7 @@ public sealed class JobTelemetryTests : IAsyncLifetime
     [Fact]
     public async Task The_jobs_of_all_tenants_share_one_series()
     {
-        using LeaderElection tenant = (await _job.StartAsync()).Services.Election("report").OpenJob("report:acme");
+        using LeaderElection tenant = (await _job.StartAsync()).Services.Election("shop").OpenJob("report:acme");
         SchedulePlan plan = new ScheduleOptions { Expression = "@daily" }.ToPlan(tenant.Options) with { Set = "shop" };
         ScheduleJournal journal = new(tenant, plan, tenant.Logger) { ScheduleName = "acme" };
 
@@ -88,8 +88,8 @@ public sealed class JobTelemetryTests : IAsyncLifetime
         Gauge("tenure.job.last_run.timestamp report")!.Value.ShouldBe(FirstTick.AddDays(22).ToUnixTimeSeconds(), tolerance: 59);
         Gauge("tenure.job.next_tick.timestamp report").ShouldBe(FirstTick.AddDays(23).ToUnixTimeSeconds());
         await Eventually.IsTrueAsync("the failed ticks are counted", () => Gauge("tenure.job.failed_ticks report") == 22);
-        Gauge("tenure.election.problems report job_failing").ShouldBe(1);
-        Gauge("tenure.election.problems report job_overdue").ShouldBe(0);
+        Gauge("tenure.election.problems shop job_failing").ShouldBe(1);
+        Gauge("tenure.election.problems shop job_overdue").ShouldBe(0);
         await _job.Job.PauseAsync();
         await Eventually.IsTrueAsync("no tick is planned", () => Gauge("tenure.job.next_tick.timestamp report") is null);
     }
@@ -99,7 +99,7 @@ public sealed class JobTelemetryTests : IAsyncLifetime
     {
         await using SetReplicas replicas = new();
         replicas.Work = (tick, _) => tick.Time.Hour == 1 ? throw new IOException() : Task.CompletedTask;
-        IEnumerable<NamedSchedule> tenants = [new("a", "@hourly"), new("b", "@hourly")];
+        string[] tenants = ["a", "b"];
         IHost first = await replicas.StartAsync("first", Add);
         await replicas.AdvanceAsync(SetReplicas.Hour * 2);
         await first.StopAsync();
@@ -109,7 +109,8 @@ public sealed class JobTelemetryTests : IAsyncLifetime
         await replicas.Jobs.GetJob("bill", "a").DismissFailuresAsync();
         await Eventually.IsTrueAsync("one is left", () => Gauge("tenure.job.failed_ticks bill") == 1);
 
-        void Add(LeaderElectionBuilder jobs) => jobs.AddForEach("bill", (_, _) => Task.FromResult(tenants), replicas.RunAsync);
+        void Add(TenureBuilder jobs) =>
+            jobs.UseTenants<IServiceProvider>((_, _) => Task.FromResult(tenants)).AddTenantJob("bill", "@hourly", replicas.RunForTenant);
     }
 
     [Fact]

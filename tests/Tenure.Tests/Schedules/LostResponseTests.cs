@@ -7,7 +7,8 @@ namespace Tenure.Tests.Schedules;
 public sealed class LostResponseTests : IAsyncLifetime, IDisposable
 {
     private readonly RecordStore _store = new();
-    private readonly JobScheduler _leader = new(new ScheduleOptions { Expression = Schedule.Never }.ToPlan(new()), token: 1, "leader");
+    private readonly JobScheduler _leader =
+        new(new ScheduleOptions { Expression = Schedule.Never, Attempts = 1 }.ToPlan(new()), token: 1, "leader");
     private readonly List<RunState> _started = [];
 
     public enum Loss

@@ -8,6 +8,8 @@ namespace Tenure.Tests.Schedules;
 /// <summary>Replicas of a job for 02:30 each night, with its health check. The test moves the ticks' clock, from midnight.</summary>
 internal sealed class MonitoredJob(string name) : IAsyncDisposable
 {
+    private const string Nightly = "30 2 * * *";
+
     public static readonly DateTimeOffset FirstTick = new(2026, 1, 1, 2, 30, 0, TimeSpan.Zero);
 
     private readonly InMemoryElections _elections = new();
@@ -15,24 +17,47 @@ internal sealed class MonitoredJob(string name) : IAsyncDisposable
 
     public ManualTime Clock { get; } = new();
 
+    /// <summary>Whether the replicas hold the job's lease all the time. Otherwise the job belongs to the application "shop".</summary>
+    public bool IsPermanent { get; init; }
+
     public Func<IServiceProvider, Tick, CancellationToken, Task> Work { get; set; } = (_, _, _) => Task.CompletedTask;
 
-    /// <summary>The job, as the first replica's container offers it.</summary>
-    public ScheduledJob Job => _hosts[0].Services.GetRequiredService<ScheduledJob>();
+    /// <summary>The job, as the first replica sees it.</summary>
+    public ScheduledJob Job =>
+        IsPermanent ? new(_hosts[0].Services.Election(name), Clock) : _hosts[0].Services.GetRequiredService<ScheduledJob>();
 
     /// <summary>Returns when some replica has claimed the job, so the first one leads.</summary>
     public async Task<IHost> StartAsync(Action<ScheduleOptions>? configure = null, Action<HostApplicationBuilder>? build = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddSingleton<TimeProvider>(Clock).UseInMemoryElections(_elections).AddHealthChecks().AddLeaderElection(name);
-        builder.Services.AddLeaderElection(name, options => options.CandidateId = $"replica-{_hosts.Count}")
-            .RunOnSchedule("30 2 * * *", (services, tick, _, lost) => Work(services, tick, lost), configure);
+        string id = $"replica-{_hosts.Count}";
+        builder.Services.AddSingleton<TimeProvider>(Clock).UseInMemoryElections(_elections);
+        if (IsPermanent)
+        {
+            ScheduleOptions job = new() { Expression = Nightly };
+            Configure(job);
+            PermanentJob.AddTo(builder.Services.AddLeaderElection(name, options => options.CandidateId = id), job, WorkAsync);
+        }
+        else
+        {
+            builder.Services.AddTenure("shop").WithoutDatabase(set => set.UseInMemory().Configure(options => options.CandidateId = id))
+                .AddJob<IServiceProvider>(name, Nightly, WorkAsync, Configure);
+        }
+
         build?.Invoke(builder);
         IHost host = builder.Build();
         _hosts.Add(host);
         await host.StartAsync();
         await Eventually.HasAsync("the job is claimed", Job.GetStatusAsync);
         return host;
+
+        Task WorkAsync(IServiceProvider services, Tick tick, CancellationToken lost) => Work(services, tick, lost);
+
+        void Configure(ScheduleOptions job)
+        {
+            job.Attempts = 1;
+            configure?.Invoke(job);
+        }
     }
 
     /// <summary>Sets the clock, and waits until the last run has this tick and this result.</summary>

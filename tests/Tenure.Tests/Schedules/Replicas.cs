@@ -19,9 +19,6 @@ internal sealed class Replicas(string start = "2027-01-01T00:00:00Z") : IAsyncDi
 
     public LineLog Log { get; } = new();
 
-    /// <summary>Whether the hosts have the job in a set, and not in an election of its own.</summary>
-    public bool IsInSet { get; init; }
-
     /// <summary>What each run does after its start was noted.</summary>
     public Func<Tick, Leadership, CancellationToken, Task> Work { get; set; } = (_, _, _) => Task.CompletedTask;
 
@@ -32,35 +29,34 @@ internal sealed class Replicas(string start = "2027-01-01T00:00:00Z") : IAsyncDi
 
     public ScheduledJob Job => _hosts[^1].Get<ScheduledJob>();
 
-    /// <summary>Returns when the job's record exists, and a host without a set campaigns.</summary>
+    /// <summary>Returns when the job's record has this schedule.</summary>
     public async Task<IHost> StartAsync(
         string expression, Action<ScheduleOptions>? configure = null, Action<LeaderElectionBuilder>? election = null)
     {
-        int candidates = Elections.CountCandidates("job");
         IHost host = Build("job", expression, configure, election);
         await host.StartAsync();
-        if (!IsInSet) await Eventually.IsTrueAsync("the host campaigns", () => Elections.CountCandidates("job") > candidates);
-        await StatusAsync(status => candidates > 0 || status.Expression == expression);
+        await StatusAsync(status => status.Expression == expression);
         return host;
     }
 
-    /// <summary>Adds a host that has not started, whose job may have another name.</summary>
+    /// <summary>Adds a host that has not started, whose job may have another name. By default a tick has one attempt.</summary>
     public IHost Build(
         string name, string expression, Action<ScheduleOptions>? configure, Action<LeaderElectionBuilder>? election = null)
     {
+        string id = $"replica-{_hosts.Count}";
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(Log);
         builder.Services.AddSingleton<TimeProvider>(Clock).UseInMemoryElections(Elections);
-        LeaderElectionBuilder job = IsInSet
-            ? builder.Services.AddJobs("set").Add(name, expression, RunAsync, configure)
-            : builder.Services.AddLeaderElection(name).RunOnSchedule(expression, RunAsync, configure);
-        job.Configure(options =>
-        {
-            options.CandidateId = $"replica-{_hosts.Count}-{Guid.NewGuid():n}";
-            options.LeaseDuration = TimeSpan.FromSeconds(30);
-            options.DrainTimeout = Eventually.Deadline;
-        });
-        election?.Invoke(job);
+        builder.Services.AddTenure("set")
+            .WithoutDatabase(set => set.UseInMemory().Configure(options =>
+            {
+                options.CandidateId = id;
+                options.LeaseDuration = TimeSpan.FromSeconds(30);
+                options.DrainTimeout = Eventually.Deadline;
+            }))
+            .ConfigureElections(set => election?.Invoke(set))
+            .Configure(options => options.ConfigureJobDefaults(job => job.Attempts = 1))
+            .AddJob<IServiceProvider>(name, expression, RunAsync, configure);
         IHost host = builder.Build();
         _hosts.Add(host);
         return host;
@@ -83,10 +79,10 @@ internal sealed class Replicas(string start = "2027-01-01T00:00:00Z") : IAsyncDi
         _hosts.ForEach(host => host.Dispose());
     }
 
-    private Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    private Task RunAsync(IServiceProvider services, Tick tick, CancellationToken lost)
     {
         Func<Tick, Leadership, CancellationToken, Task> work = Work;
         _started.Enqueue(tick);
-        return work(tick, leadership, lost);
+        return work(tick, Leadership.Current!, lost);
     }
 }

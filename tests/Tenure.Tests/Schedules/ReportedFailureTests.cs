@@ -7,16 +7,17 @@ public sealed class ReportedFailureTests
 {
     /// <summary>quartznet/quartznet#397: two nodes fired the same trigger.</summary>
     [Fact]
-    public async Task Three_replicas_start_each_tick_once_while_the_leader_changes()
+    public async Task Three_replicas_start_each_tick_once_while_they_are_replaced()
     {
         await using Replicas replicas = new();
-        for (int count = 0; count < 3; count++) await replicas.StartAsync("0 * * * *");
+        Queue<IHost> hosts = [];
+        for (int count = 0; count < 3; count++) hosts.Enqueue(await replicas.StartAsync("0 * * * *"));
 
         for (int hour = 1; hour <= 6; hour++)
         {
             await replicas.AdvanceAsync(TimeSpan.FromMinutes(59));
-            await replicas.Elections.TransferAsync("job");
-            await replicas.AdvanceAsync(TimeSpan.FromMinutes(1));
+            hosts.Enqueue(await replicas.StartAsync("0 * * * *"));
+            await Task.WhenAll(hosts.Dequeue().StopAsync(), replicas.AdvanceAsync(TimeSpan.FromMinutes(1)));
         }
 
         replicas.Started.Select(tick => tick.Time.Hour).ShouldBe([1, 2, 3, 4, 5, 6]);
@@ -116,7 +117,8 @@ public sealed class ReportedFailureTests
         await replicas.AdvanceAsync(TimeSpan.FromHours(12));
         await old.StopAsync();
 
-        await replicas.StartAsync("0 5 * * *");
+        // As in a user's test, nothing waits until the new schedule is stored.
+        await replicas.Build("job", "0 5 * * *", configure: null).StartAsync();
         await replicas.AdvanceAsync(TimeSpan.FromDays(1));
 
         replicas.Times.ShouldBe(["01 02:00", "02 05:00"]);

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Tenure.Tests.Hosting;
@@ -6,12 +5,12 @@ using Tenure.Tests.Hosting;
 namespace Tenure.Tests.Schedules;
 
 /// <summary>How a run ends after a stop, a loss, a timeout and an operator's request, and what follows.</summary>
-public abstract class RunEndTests(bool isInSet) : IAsyncLifetime
+public sealed class RunEndTests : IAsyncLifetime
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(50);
 
-    private readonly Replicas _replicas = new() { IsInSet = isInSet };
+    private readonly Replicas _replicas = new();
     private readonly TaskCompletionSource _finish = new();
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -104,11 +103,7 @@ public abstract class RunEndTests(bool isInSet) : IAsyncLifetime
             firstToken.SetResult(leadership.Token.Number);
             return _finish.Task;
         };
-        IHost host = await _replicas.StartAsync("@hourly", job => job.Timeout = Moment, election =>
-        {
-            DrainBriefly(election);
-            election.Services.AddHealthChecks().AddLeaderElection(election.Name);
-        });
+        IHost host = await _replicas.StartAsync("@hourly", job => job.Timeout = Moment, DrainBriefly);
         await BeginRunAsync();
         long token = await firstToken.Task;
 
@@ -190,7 +185,3 @@ public abstract class RunEndTests(bool isInSet) : IAsyncLifetime
     private async Task<JobRun> EndedAsync() =>
         (await _replicas.StatusAsync(status => status.Runs[0].Result != RunResult.Running)).Runs[0];
 }
-
-public sealed class SingleJobRunEndTests() : RunEndTests(isInSet: false);
-
-public sealed class JobSetRunEndTests() : RunEndTests(isInSet: true);

@@ -40,10 +40,11 @@ public sealed class PeerListTests : IDisposable
         string[] jobs = ["a", "b", "c"];
         ConcurrentBag<string> ran = [];
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        LeaderElectionBuilder set = builder.Services.AddJobs("shop", options => options.MaxConcurrentRuns = 1)
-            .UseRecords((_, name) => Record(name))
-            .Configure(options => (options.LeaseDuration, options.FastTakeoverEndpoint) = (Lease, Loopback));
-        foreach (string job in jobs) set.Add(job, "0 0 29 2 *", (_, _, _, lost) => Task.Run(() => ran.Add(job), lost));
+        TenureBuilder shop = builder.Services.AddTenure("shop")
+            .WithoutDatabase(election => election.UseRecords((_, name) => Record(name))
+                .Configure(options => (options.LeaseDuration, options.FastTakeoverEndpoint) = (Lease, Loopback)))
+            .Configure(options => options.ConfigureJobSet(set => set.MaxConcurrentRuns = 1));
+        foreach (string job in jobs) shop.AddJob<IServiceProvider>(job, "0 0 29 2 *", (_, lost) => Task.Run(() => ran.Add(job), lost));
         using IHost host = builder.Build();
         await host.StartAsync();
         await ListPeerAsync();
