@@ -88,6 +88,7 @@ public sealed partial class SqlFence
         ArgumentNullException.ThrowIfNull(connection);
         ArgumentNullException.ThrowIfNull(token);
         ArgumentNullException.ThrowIfNull(work);
+        connection = WorkConnection.Unwrap(connection);
         return await new FencedTransaction(this, connection, token, tick, isolationLevel).RunAsync(work, cancellationToken);
     }
 

@@ -55,7 +55,7 @@ public sealed partial class SqlFence
             [.. tokens.Where(token => !IsPartition(token.Scope)).Select(token => GroupScope.RefuseForeign("sql", Scope, token))];
         foreach (FencingToken[] batch in tokens.Where(token => IsPartition(token.Scope)).Chunk(BatchRaise.MaxSize))
         {
-            await Table(connection).Storage.RunIfDueAsync(rows.Own, batch[0], cancellationToken);
+            await rows.Own.Table.Storage.RunIfDueAsync(rows.Own, batch[0], cancellationToken);
             BatchRaise raise = new(rows, Raiser, _options) { Progress = progress };
             refused.AddRange(await raise.RunAsync([.. batch], cancellationToken));
         }
@@ -102,6 +102,7 @@ public sealed partial class SqlFence
     private GroupRows Rows(DbConnection connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
+        connection = WorkConnection.Unwrap(connection);
         return new GroupRows(Scope, Table(connection), connection);
     }
 

@@ -35,7 +35,7 @@ public sealed partial class SqlFence
 
         long number = 0;
         await ChangeLogAsync(
-            transaction, token, async log => number = await log.AppendAsync(transaction, content, cancellationToken), cancellationToken);
+            transaction, token, async (log, open) => number = await log.AppendAsync(open, content, cancellationToken), cancellationToken);
         return number;
     }
 
@@ -47,7 +47,7 @@ public sealed partial class SqlFence
     /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
     /// <exception cref="FenceException">The fence could not check the token.</exception>
     public Task TrimLogAsync(DbTransaction transaction, FencingToken token, long through, CancellationToken cancellationToken = default) =>
-        ChangeLogAsync(transaction, token, log => log.TrimAsync(transaction, through, cancellationToken), cancellationToken);
+        ChangeLogAsync(transaction, token, (log, open) => log.TrimAsync(open, through, cancellationToken), cancellationToken);
 
     /// <inheritdoc cref="ReadLogAsync(DbConnection, long?, int, CancellationToken)"/>
     public Task<IReadOnlyList<SqlLogEntry>> ReadLogAsync(
@@ -128,17 +128,17 @@ public sealed partial class SqlFence
 
     /// <summary>Checks the token again, because nothing else shows that the caller's transaction is a fenced one.</summary>
     private async Task ChangeLogAsync(
-        DbTransaction transaction, FencingToken token, Func<PositionRows, Task> change, CancellationToken cancellationToken)
+        DbTransaction transaction, FencingToken token, Func<PositionRows, DbTransaction, Task> change, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        ArgumentNullException.ThrowIfNull(transaction);
         ArgumentNullException.ThrowIfNull(token);
-        FenceRow row = Row(transaction.Connection ?? throw new InvalidOperationException("The transaction has already ended."), token);
+        (DbConnection connection, transaction) = WorkConnection.Unwrap(transaction);
+        FenceRow row = Row(connection, token);
         if (!await row.LockAsync(transaction, token, cancellationToken)) throw NotRaised(token);
         PositionRows log = new(row);
         try
         {
-            await change(log);
+            await change(log, transaction);
         }
         catch (DbException exception) when (log.IsUnusable(exception))
         {

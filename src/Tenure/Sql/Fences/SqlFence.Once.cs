@@ -112,8 +112,9 @@ public sealed partial class SqlFence
         async Task<bool> CheckAndClaimAsync()
         {
             CallerContext.Leave();
+            (DbConnection connection, transaction) = WorkConnection.Unwrap(transaction);
             await CheckAndWatchAsync(transaction, token, isHeld: null, cancellationToken);
-            TickClaim claim = new(this, Row(transaction.Connection!, token), token, tick, TickAttempt.Of(tick));
+            TickClaim claim = new(this, Row(connection, token), token, tick, TickAttempt.Of(tick));
             return await claim.JoinAsync(transaction, cancellationToken);
         }
     }

@@ -28,6 +28,7 @@ public sealed partial class SqlFence
     /// <summary>Returns the row that checks a token.</summary>
     internal FenceRow Row(DbConnection connection, FencingToken token, DbTransaction? open = null, bool ownsTransaction = false)
     {
+        connection = WorkConnection.Unwrap(connection);
         (FenceRaiser raiser, FenceRowKind kind, bool sharesSessions) = TargetOf(token);
         return new FenceRow(raiser.Scope, Table(connection, sharesSessions), connection, open)
         {
@@ -37,8 +38,11 @@ public sealed partial class SqlFence
         };
     }
 
-    internal FenceRow Row(DbConnection connection, string scope) =>
-        new(scope, Table(connection), connection) { Kind = RowKind };
+    internal FenceRow Row(DbConnection connection, string scope)
+    {
+        connection = WorkConnection.Unwrap(connection);
+        return new(scope, Table(connection), connection) { Kind = RowKind };
+    }
 
     private FenceRaiser Raiser(FencingToken token) => TargetOf(token).Raiser;
 

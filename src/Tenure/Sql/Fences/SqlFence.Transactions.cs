@@ -69,9 +69,8 @@ public sealed partial class SqlFence
         DbTransaction transaction, FencingToken token, Func<bool>? isHeld, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        ArgumentNullException.ThrowIfNull(transaction);
         ArgumentNullException.ThrowIfNull(token);
-        DbConnection connection = transaction.Connection ?? throw new InvalidOperationException("The transaction has already ended.");
+        (DbConnection connection, transaction) = WorkConnection.Unwrap(transaction);
         FenceRow row = Row(connection, token, transaction);
         FencedTransaction? owner = FencedTransaction.On(connection);
         bool isOfContext = isHeld is not null || ReopenCheck.IsOfContext(connection, transaction);

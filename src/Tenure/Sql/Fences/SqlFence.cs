@@ -89,7 +89,7 @@ public sealed partial class SqlFence
         FenceRaiser raiser = Raiser(token);
         int restores = raiser.Conditions.Restores;
         await RaiseRowAsync(connection, token, cancellationToken);
-        if (!raiser.Conditions.TakeMissedRestore(connection, restores) || raiser.Conditions.Token != token) return;
+        if (!raiser.Conditions.TakeMissedRestore(WorkConnection.Unwrap(connection), restores) || raiser.Conditions.Token != token) return;
         throw new FenceException(
             FenceProblem.Restored,
             $"The fence of the election '{Scope}' had lost the token {token}, probably in a restore or a failover, so statements with its "
@@ -113,7 +113,7 @@ public sealed partial class SqlFence
         FenceRaiser raiser = Raiser(token);
         int restores = raiser.Conditions.Restores;
         bool wasBehind = await RaiseRowAsync(connection, token, cancellationToken);
-        return raiser.Conditions.TakeMissedRestore(connection, restores) || wasBehind;
+        return raiser.Conditions.TakeMissedRestore(WorkConnection.Unwrap(connection), restores) || wasBehind;
     }
 
     /// <summary>Returns the fence's state. For a group, it has the highest token of any partition.</summary>
@@ -136,6 +136,7 @@ public sealed partial class SqlFence
     {
         ArgumentNullException.ThrowIfNull(connection);
         ArgumentNullException.ThrowIfNull(token);
+        connection = WorkConnection.Unwrap(connection);
         (FenceRaiser raiser, _, bool sharesSessions) = TargetOf(token);
         if (!raiser.HasSeen(token)) throw NotRaised(token);
         raiser.Conditions.Track(connection, token);

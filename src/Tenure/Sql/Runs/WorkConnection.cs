@@ -62,6 +62,22 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
     public static IEffect? EffectOf(WorkScope scope) =>
         scope.Leadership.Token.Hosted?.Features.Find<IEffect>() ?? scope.Call as IEffect ?? TickAttempt.Current;
 
+    /// <summary>Returns the driver's own connection, for a <see cref="SqlFence"/> that the work calls itself.</summary>
+    public static DbConnection Unwrap(DbConnection connection) => connection switch
+    {
+        WorkConnection { Atomic: { } atomic } => throw atomic.Refuse($"call {nameof(SqlFence)}"),
+        WorkConnection wrapper => wrapper.Driver,
+        _ => connection,
+    };
+
+    /// <summary>The same for a transaction that has not ended.</summary>
+    public static (DbConnection Connection, DbTransaction Transaction) Unwrap(DbTransaction transaction)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        DbConnection connection = transaction.Connection ?? throw new InvalidOperationException("The transaction has already ended.");
+        return (Unwrap(connection), (transaction as WorkTransaction)?.Driver ?? transaction);
+    }
+
     public override void Open()
     {
         if (Atomic is null) driver.Open();
@@ -237,7 +253,11 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
         protected override async Task EndAsync(bool commits)
         {
             await using CommandTransaction ending = new(Driver, owner.Driver) { OnEndedAsync = owner.OnEndedAsync };
-            if (commits) await ending.CommitAsync();
+            if (!commits) return;
+            TickClaim? claim = CheckedTransaction.Find(owner.Driver, Driver)?.Claim;
+            claim?.ThrowIfCannotCommit();
+            await ending.CommitAsync();
+            claim?.OnCommitted();
         }
     }
 }
