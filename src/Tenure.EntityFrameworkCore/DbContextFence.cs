@@ -192,8 +192,12 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         if (!isRegistered) return $"it is not registered. Call services.AddDbContext<{name}>(...).";
         bool usesOptions = context is null ? TakesOptions() : ContextFences.Of(context) is not null;
         if (!usesOptions)
-            return "it does not use the options of AddDbContext. Give it a constructor that passes "
-                + $"DbContextOptions<{name}> to its base class.";
+        {
+            return "it does not use the options of AddDbContext. " + (TakesOptions()
+                ? $"Register it with services.AddDbContext<{name}>() in place of AddScoped, and pass its options on to its base class."
+                : $"Give it a constructor that passes DbContextOptions<{name}> to its base class.");
+        }
+
         if (HookSelfTest.FindError(context) is { } broken) return broken;
         if (context is null) return null;
         string? provider = context.Database.ProviderName;

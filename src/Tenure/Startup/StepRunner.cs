@@ -52,6 +52,14 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
 
             await step.OnSucceededAsync(hosted, stopping);
         }
+        catch (Exception exception) when (exception is not StartupStepException && ScriptAdvice.IsIn(exception))
+        {
+            throw new StartupStepException(
+                step,
+                "a step needs Tenure's tables for its own lease, so it can neither create them nor grant their use. Do that before "
+                + $"the host starts, and not in RunAtStartup or MigrateAtStartup. {exception.Message}",
+                exception);
+        }
         catch (Exception exception) when (exception is not StartupStepException)
         {
             if (!stopping.IsCancellationRequested) throw new StartupStepException(step, exception);

@@ -8,6 +8,9 @@ internal static class ScriptAdvice
 
     private const string Purpose = "To create all that is missing, ";
 
+    /// <summary>Whether the error advises to create tables.</summary>
+    public static bool IsIn(Exception error) => error.Message.Contains(Purpose, StringComparison.Ordinal);
+
     /// <param name="provider">The database.</param>
     /// <param name="schema">The schema of PostgreSQL's elections; null for the default.</param>
     /// <param name="table">The table of elections; null for the default.</param>
