@@ -9,7 +9,8 @@ internal static class HostedRun
     public static async Task AroundAsync(Tick tick, Func<Tick, Task> work)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new());
-        builder.Services.AddLeaderElection(tick.Job).RunOnSchedule(Schedule.Never, (_, own, _, _) => work(own)).Services.AddWorkTester();
+        builder.Services.AddWorkTester().AddTenure("shop").WithoutDatabase(election => election.UseInMemory())
+            .AddJob<IServiceProvider>(tick.Job, Schedule.Never, (_, own, _) => work(own));
         using IHost host = builder.Build();
         await host.Services.GetRequiredService<WorkTester>().RunJobAsync(tick);
     }

@@ -19,10 +19,8 @@ public sealed partial class ManualTests
         await using (DbConnection setup = source.CreateConnection()) await setup.ExecuteAsync("ALTER TABLE report ADD time timestamptz");
         HostApplicationBuilder builder = Builder(source);
 
-        builder.Services.AddLeaderElection("report")
-            .UsePostgres()
-            .WithSqlFence()
-            .RunOnSchedule<NightlyReport>("30 2 * * *", job => job.Attempts = 3);
+        builder.Services.AddTenure("shop")
+            .AddJob<NightlyReport>("report", "30 2 * * *", (job, tick, token) => job.RunAsync(tick, token));
 
         using IHost host = builder.Build();
         await host.StartAsync();
@@ -53,8 +51,8 @@ public sealed partial class ManualTests
 
         async Task RunAsync(CancellationToken lost)
         {
-            await using var transaction = await fence.BeginOnceAsync(connection, leadership.Token, tick, lost);
-            if (transaction is null) return;
+            await using var transaction = await fence.BeginTransactionAsync(connection, leadership.Token, lost);
+            if (!await fence.ClaimOnceAsync(transaction, leadership.Token, tick, lost)) return;
             await connection.ExecuteAsync("INSERT INTO report (time) VALUES (@Time)", new { tick.Time }, transaction);
             await transaction.CommitAsync(lost);
         }
@@ -94,13 +92,15 @@ public sealed partial class ManualTests
         void Process(ReadOnlyMemory<byte> content) => processed.Add(Encoding.UTF8.GetString(content.Span));
     }
 
-#pragma warning disable IDE0040 // On the page, the class is not nested.
-    sealed class NightlyReport(SqlFence fence, DbDataSource database) : IScheduledWork
+    internal sealed class NightlyReport(SqlFence fence, DbDataSource database)
     {
-        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            await fence.ExecuteOnceAsync(database, leadership.Token, tick, async (connection, transaction, _) =>
-            {
-                await connection.ExecuteAsync("INSERT INTO report (time) VALUES (@Time)", new { tick.Time }, transaction);
-            }, lost);
+        public async Task RunAsync(Tick tick, CancellationToken token)
+        {
+            await using var connection = await database.OpenConnectionAsync(token);
+            await using var transaction = await connection.BeginTransactionAsync(token);
+            if (!await fence.ClaimOnceAsync(transaction, Leadership.Current!.Token, tick, token)) return;
+            await connection.ExecuteAsync("INSERT INTO report (time) VALUES (@Time)", new { tick.Time }, transaction);
+            await transaction.CommitAsync(token);
+        }
     }
 }

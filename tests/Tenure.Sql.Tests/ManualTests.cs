@@ -54,7 +54,7 @@ public sealed partial class ManualTests(PostgresDatabase database) : IClassFixtu
         (int id, int day) = (1, 1);
         MigrationBuilder migrationBuilder = new(activeProvider: null);
 
-        migrationBuilder.Sql(new SqlFence("report").PostgresGuard("report"));
+        migrationBuilder.Sql(new SqlFence("report").GuardScript(SqlDialect.PostgreSql, "report"));
         await connection.ExecuteAsync(migrationBuilder.Operations.Cast<SqlOperation>().Single().Sql);
 
         var fence = new SqlFence("report");

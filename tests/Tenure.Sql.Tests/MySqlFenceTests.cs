@@ -33,7 +33,7 @@ public abstract partial class MySqlFenceTests<TDatabase>(TDatabase database) : S
     {
         SqlFence fence = await ProvisionAsync();
         await using DbConnection connection = await Database.OpenAsync();
-        await fence.ExecuteOnceAsync(connection, Token(1), TickAt(1), CountOnceAsync);
+        await fence.RunTickAsync(connection, Token(1), TickAt(1), CountOnceAsync);
         int usual = await CountRollbacksAsync(TickAt(4), IsolationLevel.ReadUncommitted);
 
         (await CountRollbacksAsync(Rerun(2), IsolationLevel.ReadCommitted)).ShouldBe(usual + 1);
@@ -42,7 +42,7 @@ public abstract partial class MySqlFenceTests<TDatabase>(TDatabase database) : S
         async Task<int> CountRollbacksAsync(Tick tick, IsolationLevel level)
         {
             int before = await ReadAsync();
-            (await fence.ExecuteOnceAsync(connection, Token(1), tick, level, CountOnceAsync)).ShouldBeTrue();
+            (await fence.RunTickAsync(connection, Token(1), tick, CountOnceAsync, level)).ShouldBeTrue();
             return await ReadAsync() - before;
         }
 

@@ -27,21 +27,22 @@ public abstract partial class ServerFenceTests<TDatabase>
     {
         SqlFence fence = await ProvisionAsync();
         await using DbConnection one = await Database.OpenAsync(), two = await Database.OpenAsync();
-        await fence.ExecuteOnceAsync(one, Token(1), TickAt(1), CountOnceAsync);
-        await using DbTransaction first = (await fence.BeginOnceAsync(one, Token(1), TickAt(2), level))!;
+        await fence.RunTickAsync(one, Token(1), TickAt(1), CountOnceAsync);
+        await using DbTransaction first = (await fence.ClaimTickAsync(one, Token(1), TickAt(2), level))!;
         await CountOnceAsync(one, first, default);
 
-        Task<DbTransaction?> waiting = fence.BeginOnceAsync(two, Token(1), TickAt(commits ? 3 : 2), level);
+        Task<bool> waiting = fence.RunTickAsync(two, Token(1), TickAt(commits ? 3 : 2), ShouldSeeOutcomeAsync, level);
         await WaitForBlockedPositionAsync();
         await (commits ? first.CommitAsync() : first.RollbackAsync());
 
-        await using DbTransaction second = (await waiting.WaitAsync(Eventually.Deadline)).ShouldNotBeNull();
-        (await two.ExecuteScalarAsync<long>("SELECT value FROM counter WHERE scope = @Scope", new { Scope }, second))
-            .ShouldBe(commits ? 2 : 1);
+        (await waiting.WaitAsync(Eventually.Deadline)).ShouldBeTrue();
+
+        async Task ShouldSeeOutcomeAsync(DbConnection connection, DbTransaction second, CancellationToken _) =>
+            (await connection.ExecuteScalarAsync<long>("SELECT value FROM counter WHERE scope = @Scope", new { Scope }, second))
+                .ShouldBe(commits ? 2 : 1);
     }
 
     [SkippableFact]
-    [Trait("Category", "Liveness")]
     [Trait("Category", "Liveness")]
     public async Task The_first_serializable_tick_in_an_empty_table_blocks_no_other_job()
     {
@@ -56,7 +57,7 @@ public abstract partial class ServerFenceTests<TDatabase>
 
         second.ShouldNotBeNull();
 
-        static Task<DbTransaction?> BeginAsync(SqlFence fence, DbConnection connection) => fence.BeginOnceAsync(
+        static Task<DbTransaction?> BeginAsync(SqlFence fence, DbConnection connection) => fence.ClaimTickAsync(
             connection, TokenOf(fence), new Tick(fence.Scope, DateTimeOffset.UnixEpoch.AddDays(1)), IsolationLevel.Serializable);
     }
 
@@ -78,7 +79,7 @@ public abstract partial class ServerFenceTests<TDatabase>
         static async Task<DbTransaction> BeginAsync(SqlFence fence, DbConnection connection)
         {
             Tick tick = new(fence.Scope, DateTimeOffset.UnixEpoch.AddDays(1));
-            DbTransaction transaction = (await fence.BeginOnceAsync(connection, TokenOf(fence), tick, IsolationLevel.Serializable))!;
+            DbTransaction transaction = (await fence.ClaimTickAsync(connection, TokenOf(fence), tick, IsolationLevel.Serializable))!;
             await fence.AppendLogAsync(transaction, TokenOf(fence), default);
             return transaction;
         }
@@ -106,11 +107,11 @@ public abstract partial class ServerFenceTests<TDatabase>
     {
         SqlFence fence = await ProvisionAsync();
         await using DbConnection former = await Database.OpenAsync(), next = await Database.OpenAsync();
-        DbTransaction late = (await fence.BeginOnceAsync(former, Token(1), TickAt(1)))!;
+        DbTransaction late = (await fence.ClaimTickAsync(former, Token(1), TickAt(1)))!;
         await CountOnceAsync(former, late, default);
         await fence.AppendLogAsync(late, Token(1), "late"u8.ToArray());
 
-        bool hasRun = await new SqlFence(Scope).ExecuteOnceAsync(next, Token(2), TickAt(1), async (_, transaction, cancellationToken) =>
+        bool hasRun = await new SqlFence(Scope).RunTickAsync(next, Token(2), TickAt(1), async (_, transaction, cancellationToken) =>
         {
             await CountOnceAsync(next, transaction, cancellationToken);
             await fence.AppendLogAsync(transaction, Token(2), "next"u8.ToArray(), cancellationToken);
@@ -132,10 +133,11 @@ public abstract partial class ServerFenceTests<TDatabase>
         settings["Port"] = relay.Port;
         await using DbDataSource source = Tests.Database.Source(Database.Dialect, settings.ConnectionString);
         await using DbConnection observer = await Database.OpenAsync();
+        await using DbConnection first = source.CreateConnection(), second = source.CreateConnection();
 
         await HostedRun.AroundAsync(TickAt(1), async tick =>
         {
-            Task<bool> attempt = fence.ExecuteOnceAsync(source, Token(1), tick, async (connection, transaction, cancellationToken) =>
+            Task<bool> attempt = fence.RunTickAsync(first, Token(1), tick, async (connection, transaction, cancellationToken) =>
             {
                 await CountOnceAsync(connection, transaction, cancellationToken);
                 relay.HoldAnswers();
@@ -145,7 +147,7 @@ public abstract partial class ServerFenceTests<TDatabase>
             await Should.ThrowAsync<DbException>(attempt);
             relay.Pass();
 
-            (await fence.ExecuteOnceAsync(source, Token(1), tick, CountOnceAsync)).ShouldBeFalse();
+            (await fence.RunTickAsync(second, Token(1), tick, CountOnceAsync)).ShouldBeFalse();
         });
 
         (await CountAsync(observer)).ShouldBe(1);
@@ -158,14 +160,14 @@ public abstract partial class ServerFenceTests<TDatabase>
         SqlFence fence = await ProvisionAsync(), neighbor = new($"{Scope}-next");
         await using DbConnection job = await Database.OpenAsync(), other = await Database.OpenAsync();
         await neighbor.ProvisionAsync(other);
-        await fence.ExecuteOnceAsync(job, Token(1), TickAt(2), CountOnceAsync);
-        await using DbTransaction? open = await fence.BeginOnceAsync(job, Token(1), TickAt(1) with { IsRerun = true });
+        await fence.RunTickAsync(job, Token(1), TickAt(2), CountOnceAsync);
 
-        Task<bool> first = neighbor.ExecuteOnceAsync(
-            other, FencingToken.Create(neighbor.Scope, 1, "a"), new Tick(neighbor.Scope, TickAt(1).Time), (_, _, _) => Task.CompletedTask);
-
-        (await first.WaitAsync(Eventually.Deadline)).ShouldBeTrue();
-        open.ShouldNotBeNull();
+        (await fence.RunTickAsync(job, Token(1), Rerun(1), async (_, _, _) =>
+        {
+            Tick first = new(neighbor.Scope, TickAt(1).Time);
+            Task<bool> beside = neighbor.RunTickAsync(other, TokenOf(neighbor), first, (_, _, _) => Task.CompletedTask);
+            (await beside.WaitAsync(Eventually.Deadline, CancellationToken.None)).ShouldBeTrue();
+        })).ShouldBeTrue();
     }
 
     [SkippableFact]
@@ -174,7 +176,7 @@ public abstract partial class ServerFenceTests<TDatabase>
     {
         SqlFence fence = await ProvisionAsync();
         await using DbConnection job = await Database.OpenAsync(), other = await Database.OpenAsync();
-        await using DbTransaction? open = await fence.BeginOnceAsync(job, Token(1), TickAt(1));
+        await using DbTransaction? open = await fence.ClaimTickAsync(job, Token(1), TickAt(1));
 
         await fence.ProvisionAsync(other).WaitAsync(Eventually.Deadline);
 
@@ -194,12 +196,12 @@ public abstract partial class ServerFenceTests<TDatabase>
         await admin.ExecuteAsync($"GRANT SELECT, UPDATE ON {name} TO {name}");
         await using DbConnection user = await OpenAsync($"{settings};{(isMySql ? "User ID" : "Username")}={name};Password=app");
 
-        FenceException error = await Should.ThrowAsync<FenceException>(fence.BeginOnceAsync(user, Token(1), TickAt(1)));
+        FenceException error = await Should.ThrowAsync<FenceException>(fence.RunTickAsync(user, Token(1), TickAt(1), CountOnceAsync));
 
         error.Problem.ShouldBe(FenceProblem.NotProvisioned);
         error.Message.ShouldNotContain("\n");
         await admin.ExecuteAsync(error.Message.Split("administrator: ")[1]);
-        (await fence.ExecuteOnceAsync(user, Token(1), TickAt(1), async (_, transaction, cancellationToken) =>
+        (await fence.RunTickAsync(user, Token(1), TickAt(1), async (_, transaction, cancellationToken) =>
         {
             await fence.AppendLogAsync(transaction, Token(1), default, cancellationToken);
             await fence.TrimLogAsync(transaction, Token(1), 1, cancellationToken);
@@ -221,7 +223,7 @@ public abstract partial class ServerFenceTests<TDatabase>
         bool[] ran = await Task.WhenAll(fences.Select(async fence =>
         {
             await using DbConnection connection = await Database.OpenAsync();
-            return await fence.ExecuteOnceAsync(
+            return await fence.RunTickAsync(
                 connection, FencingToken.Create(fence.Scope, 1, "a"), new Tick(fence.Scope, default), (_, _, _) => Task.CompletedTask);
         }));
 
@@ -303,7 +305,7 @@ public abstract partial class ServerFenceTests<TDatabase>
         {
             await fence.ProvisionAsync(connection);
             Tick tick = new(fence.Scope, DateTimeOffset.UnixEpoch);
-            await fence.ExecuteOnceAsync(connection, TokenOf(fence), tick, (_, _, _) => Task.CompletedTask);
+            await fence.RunTickAsync(connection, TokenOf(fence), tick, (_, _, _) => Task.CompletedTask);
             for (int entry = 0; entry < 3; entry++) await AppendAsync(fence, connection, TokenOf(fence), "");
         }
 

@@ -18,7 +18,7 @@ public abstract partial class SqlFenceTests<TDatabase>
         (await RunJobAsync(set, connection, JobToken(longest, 2), day: 1)).ShouldBeFalse();
 
         await Should.ThrowAsync<FenceRefusedException>(set.RaiseAsync(connection, JobToken("a", 8)));
-        await Should.ThrowAsync<ArgumentException>(() => set.BeginOnceAsync(connection, JobToken("a", 9), TickAt(3)));
+        await Should.ThrowAsync<ArgumentException>(() => set.ClaimTickAsync(connection, JobToken("a", 9), TickAt(3)));
         (await set.GetStatusAsync(connection)).Highest.ShouldBeNull();
         (await set.ListTokensAsync(connection, default)).ShouldContain(JobToken("a", 9));
     }
@@ -85,5 +85,5 @@ public abstract partial class SqlFenceTests<TDatabase>
     private FencingToken JobToken(string job, long number) => JobTokens.Create(Scope, $"{Scope}:{job}", number);
 
     private Task<bool> RunJobAsync(SqlFence fence, DbConnection connection, FencingToken token, int day) =>
-        fence.ExecuteOnceAsync(connection, token, new Tick(token.Scope, TickAt(day).Time), CountOnceAsync);
+        fence.RunTickAsync(connection, token, new Tick(token.Scope, TickAt(day).Time), CountOnceAsync);
 }

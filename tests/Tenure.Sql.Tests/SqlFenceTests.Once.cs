@@ -18,11 +18,11 @@ public abstract partial class SqlFenceTests<TDatabase>
         SqlFence fence = await ProvisionAsync();
         await using DbConnection connection = await database.OpenAsync();
 
-        (await fence.ExecuteOnceAsync(connection, Token(1), TickAt(1, year), CountOnceAsync)).ShouldBeTrue();
-        (await fence.ExecuteOnceAsync(connection, Token(1), TickAt(1, year), CountOnceAsync)).ShouldBeFalse();
-        (await fence.BeginOnceAsync(connection, Token(2), TickAt(1, year))).ShouldBeNull();
-        (await fence.ExecuteOnceAsync(connection, Token(2), TickAt(3, year), CountOnceAsync)).ShouldBeTrue();
-        (await fence.ExecuteOnceAsync(connection, Token(2), TickAt(2, year), CountOnceAsync)).ShouldBeFalse();
+        (await fence.RunTickAsync(connection, Token(1), TickAt(1, year), CountOnceAsync)).ShouldBeTrue();
+        (await fence.RunTickAsync(connection, Token(1), TickAt(1, year), CountOnceAsync)).ShouldBeFalse();
+        (await fence.ClaimTickAsync(connection, Token(2), TickAt(1, year))).ShouldBeNull();
+        (await fence.RunTickAsync(connection, Token(2), TickAt(3, year), CountOnceAsync)).ShouldBeTrue();
+        (await fence.RunTickAsync(connection, Token(2), TickAt(2, year), CountOnceAsync)).ShouldBeFalse();
 
         (await CountAsync(connection)).ShouldBe(2);
     }
@@ -32,18 +32,18 @@ public abstract partial class SqlFenceTests<TDatabase>
     {
         SqlFence fence = await ProvisionAsync();
         await using DbConnection connection = await database.OpenAsync();
-        await using (DbTransaction? abandoned = await fence.BeginOnceAsync(connection, Token(1), TickAt(1)))
+        await using (DbTransaction? abandoned = await fence.ClaimTickAsync(connection, Token(1), TickAt(1)))
             await CountOnceAsync(connection, abandoned!, default);
         await Should.ThrowAsync<FormatException>(
-            fence.ExecuteOnceAsync(connection, Token(1), TickAt(1), (_, _, _) => throw new FormatException()));
+            fence.RunTickAsync(connection, Token(1), TickAt(1), (_, _, _) => throw new FormatException()));
 
-        await using (DbTransaction? transaction = await fence.BeginOnceAsync(connection, Token(1), TickAt(1)))
+        await using (DbTransaction? transaction = await fence.ClaimTickAsync(connection, Token(1), TickAt(1)))
         {
             await CountOnceAsync(connection, transaction!, default);
             await transaction!.CommitAsync();
         }
 
-        (await fence.BeginOnceAsync(connection, Token(1), TickAt(1))).ShouldBeNull();
+        (await fence.ClaimTickAsync(connection, Token(1), TickAt(1))).ShouldBeNull();
         (await CountAsync(connection)).ShouldBe(1);
     }
 
@@ -54,10 +54,10 @@ public abstract partial class SqlFenceTests<TDatabase>
         await using DbConnection connection = await database.OpenAsync();
         await fence.RaiseAsync(connection, Token(2));
 
-        await Should.ThrowAsync<FenceRefusedException>(fence.ExecuteOnceAsync(connection, Token(1), TickAt(1), CountOnceAsync));
-        await Should.ThrowAsync<FenceRefusedException>(fence.BeginOnceAsync(connection, Token(1), TickAt(1)));
+        await Should.ThrowAsync<FenceRefusedException>(fence.RunTickAsync(connection, Token(1), TickAt(1), CountOnceAsync));
+        await Should.ThrowAsync<FenceRefusedException>(fence.ClaimTickAsync(connection, Token(1), TickAt(1)));
 
-        (await fence.ExecuteOnceAsync(connection, Token(2), TickAt(1), CountOnceAsync)).ShouldBeTrue();
+        (await fence.RunTickAsync(connection, Token(2), TickAt(1), CountOnceAsync)).ShouldBeTrue();
     }
 
     [SkippableFact]
@@ -70,9 +70,9 @@ public abstract partial class SqlFenceTests<TDatabase>
         {
             await HostedRun.AroundAsync(TickAt(1), async tick =>
             {
-                if (isFirstRun) await (await fence.BeginOnceAsync(connection, Token(1), tick))!.DisposeAsync();
-                (await fence.ExecuteOnceAsync(connection, Token(1), tick, CountOnceAsync)).ShouldBe(isFirstRun);
-                (await Should.ThrowAsync<InvalidOperationException>(fence.BeginOnceAsync(connection, Token(1), tick)))
+                if (isFirstRun) await (await fence.ClaimTickAsync(connection, Token(1), tick))!.DisposeAsync();
+                (await fence.RunTickAsync(connection, Token(1), tick, CountOnceAsync)).ShouldBe(isFirstRun);
+                (await Should.ThrowAsync<InvalidOperationException>(fence.ClaimTickAsync(connection, Token(1), tick)))
                     .Message.ShouldContain("into one call");
             });
         }
@@ -86,17 +86,17 @@ public abstract partial class SqlFenceTests<TDatabase>
         SqlFence fence = await ProvisionAsync();
         await using DbConnection first = await database.OpenAsync(), second = await database.OpenAsync();
 
-        Exception? early = await Record.ExceptionAsync(() => fence.ExecuteOnceAsync(first, Token(1), TickAt(1), async (_, open, token) =>
+        Exception? early = await Record.ExceptionAsync(() => fence.RunTickAsync(first, Token(1), TickAt(1), async (_, open, token) =>
         {
             await CountOnceAsync(first, open, token);
             await (isRawSql ? first.ExecuteAsync("COMMIT", transaction: open) : open.CommitAsync(token));
         }));
 
         early.ShouldNotBeNull().Message.ShouldContain("must not commit");
-        Task<bool> retry = fence.ExecuteOnceAsync(second, Token(1), TickAt(1), CountOnceAsync);
+        Task<bool> retry = fence.RunTickAsync(second, Token(1), TickAt(1), CountOnceAsync);
         if (database.Dialect == SqlDialect.PostgreSql) (await retry).ShouldBeTrue();
         else (await Should.ThrowAsync<FenceException>(retry)).Message.ShouldContain("only a part of its effect");
-        (await fence.ExecuteOnceAsync(second, Token(1), TickAt(2), CountOnceAsync)).ShouldBeTrue();
+        (await fence.RunTickAsync(second, Token(1), TickAt(2), CountOnceAsync)).ShouldBeTrue();
         (await CountAsync(second)).ShouldBe(2);
     }
 
@@ -105,15 +105,15 @@ public abstract partial class SqlFenceTests<TDatabase>
     {
         SqlFence fence = await ProvisionAsync();
         await using DbConnection connection = await database.OpenAsync();
-        await fence.ExecuteOnceAsync(connection, Token(1), TickAt(1, year: 2999), CountOnceAsync);
+        await fence.RunTickAsync(connection, Token(1), TickAt(1, year: 2999), CountOnceAsync);
         Tick now = new(Scope, DateTimeOffset.UtcNow);
 
-        FenceException error = await Should.ThrowAsync<FenceException>(fence.ExecuteOnceAsync(connection, Token(1), now, CountOnceAsync));
+        FenceException error = await Should.ThrowAsync<FenceException>(fence.RunTickAsync(connection, Token(1), now, CountOnceAsync));
 
         error.Problem.ShouldBe(FenceProblem.FutureTick);
         error.Message.ShouldContain("2999-01-01T02:30:00Z");
         await connection.ExecuteAsync(error.Message.Split("then run: ")[1]);
-        (await fence.ExecuteOnceAsync(connection, Token(1), now, CountOnceAsync)).ShouldBeTrue();
+        (await fence.RunTickAsync(connection, Token(1), now, CountOnceAsync)).ShouldBeTrue();
     }
 
     [SkippableFact]
@@ -135,8 +135,8 @@ public abstract partial class SqlFenceTests<TDatabase>
         await using DbConnection connection = await database.OpenAsync();
         SqlFence fence = await ProvisionWithoutPositionsAsync(connection, $"old_{Guid.NewGuid():n}");
 
-        (await fence.ExecuteOnceAsync(connection, Token(1), TickAt(1), CountOnceAsync)).ShouldBeTrue();
-        (await fence.ExecuteOnceAsync(connection, Token(1), TickAt(1), CountOnceAsync)).ShouldBeFalse();
+        (await fence.RunTickAsync(connection, Token(1), TickAt(1), CountOnceAsync)).ShouldBeTrue();
+        (await fence.RunTickAsync(connection, Token(1), TickAt(1), CountOnceAsync)).ShouldBeFalse();
     }
 
     [SkippableFact]
@@ -145,7 +145,7 @@ public abstract partial class SqlFenceTests<TDatabase>
         await using DbConnection connection = await database.OpenAsync();
         SqlFence fence = new(Scope, new() { Table = "missing_fence" });
 
-        (await Should.ThrowAsync<FenceException>(fence.BeginOnceAsync(connection, Token(1), TickAt(1))))
+        (await Should.ThrowAsync<FenceException>(fence.ClaimTickAsync(connection, Token(1), TickAt(1))))
             .Message.ShouldContain("has no fence");
     }
 
@@ -169,7 +169,7 @@ public abstract partial class SqlFenceTests<TDatabase>
         await using DbConnection connection = await database.OpenAsync();
         Skip.If(database.Dialect == SqlDialect.SqlServer, "Its log has a hash in place of the scope.");
 
-        await fence.ExecuteOnceAsync(
+        await fence.RunTickAsync(
             connection,
             token,
             new Tick(job, DateTimeOffset.Parse("2020-01-01T03:30:00.007+01:00", null)),
@@ -211,7 +211,7 @@ public abstract partial class SqlFenceTests<TDatabase>
                 {
                     try
                     {
-                        return await fence.ExecuteOnceAsync(connection, Token(1), tick, level, CountOnceAsync);
+                        return await fence.RunTickAsync(connection, Token(1), tick, CountOnceAsync, level);
                     }
                     catch (FenceException exception) when (exception.Problem == FenceProblem.Busy && database.Dialect == SqlDialect.Sqlite)
                     {

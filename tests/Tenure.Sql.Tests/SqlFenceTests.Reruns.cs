@@ -16,7 +16,7 @@ public abstract partial class SqlFenceTests<TDatabase>
         await using DbConnection connection = await database.OpenAsync();
         await RunTicksAsync(connection, TickAt(2, year), TickAt(5, year));
         await Should.ThrowAsync<IOException>(
-            fence.ExecuteOnceAsync(connection, Token(1), Rerun(3, year), (_, _, _) => throw new IOException()));
+            fence.RunTickAsync(connection, Token(1), Rerun(3, year), (_, _, _) => throw new IOException()));
         Tick[] week = [.. Enumerable.Range(1, 6).Select(day => Rerun(day, year))];
 
         (await RunTicksAsync(connection, week)).ShouldBe([1, 3, 4, 6]);
@@ -35,12 +35,12 @@ public abstract partial class SqlFenceTests<TDatabase>
 
         await HostedRun.AroundAsync(Rerun(1), async tick =>
         {
-            await using (DbTransaction? transaction = await fence.BeginOnceAsync(connection, Token(1), tick))
+            await using (DbTransaction? transaction = await fence.ClaimTickAsync(connection, Token(1), tick))
                 await transaction!.CommitAsync();
-            await Should.ThrowAsync<InvalidOperationException>(fence.BeginOnceAsync(connection, Token(1), tick));
+            await Should.ThrowAsync<InvalidOperationException>(fence.ClaimTickAsync(connection, Token(1), tick));
         });
 
-        (await fence.BeginOnceAsync(connection, Token(1), Rerun(1))).ShouldBeNull();
+        (await fence.ClaimTickAsync(connection, Token(1), Rerun(1))).ShouldBeNull();
     }
 
     [SkippableFact]
@@ -72,7 +72,7 @@ public abstract partial class SqlFenceTests<TDatabase>
         foreach (Tick tick in (Tick[])[TickAt(3), Rerun(1)])
         {
             await Should.ThrowAsync<FenceException>(
-                fence.ExecuteOnceAsync(connection, Token(1), tick, (_, open, lost) => open.CommitAsync(lost)));
+                fence.RunTickAsync(connection, Token(1), tick, (_, open, lost) => open.CommitAsync(lost)));
         }
 
         (await RunTicksAsync(connection, Rerun(2), TickAt(4), Rerun(2))).ShouldBe([2, 4]);
@@ -103,7 +103,7 @@ public abstract partial class SqlFenceTests<TDatabase>
         List<int> days = [];
         foreach (Tick tick in ticks)
         {
-            if (await fence.ExecuteOnceAsync(connection, Token(1), tick, CountOnceAsync)) days.Add(tick.Time.Day);
+            if (await fence.RunTickAsync(connection, Token(1), tick, CountOnceAsync)) days.Add(tick.Time.Day);
         }
 
         return days;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Data.Common;
 using Dapper;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -33,7 +34,7 @@ public sealed class BurstTests(SharedPostgres shared) : BurstTestBase(shared), I
         await TickAsync();
 
         await ShouldCompleteAsync();
-        (await CountCommitsAsync("tenure_fence WHERE number > 0")).ShouldBeLessThan(Count);
+        (await CountCommitsAsync("tenure_fence WHERE number > 1")).ShouldBeLessThan(Count);
     }
 
     [SkippableFact]
@@ -47,13 +48,20 @@ public sealed class BurstTests(SharedPostgres shared) : BurstTestBase(shared), I
         await TickAsync();
         await Eventually.IsTrueAsync("slow jobs fill the slots", () => Volatile.Read(ref starts) == Quick + Slots);
         await Eventually.IsTrueAsync("only they have leases", async _ => await AskAsync(Leases) == Slots);
-        (await AskAsync("SELECT sum(token) FROM tenure_election")).ShouldBeGreaterThan(Quick + Slots);
+        (await AskAsync("SELECT count(*) FROM tenure_fence WHERE number > 1")).ShouldBeGreaterThan(Quick + Slots);
 
         await StartAsync(() => Task.CompletedTask);
 
         await Eventually.IsTrueAsync("all other jobs have run", async _ => await AskAsync("SELECT count(*) FROM effects") == Count - Slots);
         slow.SetResult();
         await ShouldCompleteAsync();
+    }
+
+    /// <summary>The jobs have run before, because the first raise of each is not a part of a batch.</summary>
+    private async Task PrepareAsync()
+    {
+        await AskAsync("CREATE TABLE effects (job text)");
+        foreach (string job in Jobs(Count)) await Fence.Over(Source).RaiseAsync(JobTokens.Create("shop", job, 1));
     }
 
     private async Task TickAsync()
@@ -75,25 +83,25 @@ public sealed class BurstTests(SharedPostgres shared) : BurstTestBase(shared), I
 
     private async Task StartAsync(Func<Task> beforeEffect)
     {
-        await AskAsync("CREATE TABLE IF NOT EXISTS effects (job text)");
+        if (_hosts.Count == 0) await PrepareAsync();
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        LeaderElectionBuilder jobs = builder.Services.AddSingleton<TimeProvider>(_clock)
-            .AddJobs("shop", set => set.MaxConcurrentRuns = Slots)
-            .Configure(options => (options.LeaseDuration, options.CandidateId) = (5 * Eventually.Deadline, $"{Guid.NewGuid()}"))
-            .UsePostgres(postgres => (postgres.ConnectionString, postgres.AttemptTimeout) = (ConnectionString, Eventually.Deadline))
-            .WithSqlFence(_ => Source);
+        TenureBuilder jobs = builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton<DbDataSource>(Source)
+            .AddTenure("shop")
+            .Configure(options => options.ConfigureJobSet(set => set.MaxConcurrentRuns = Slots))
+            .ConfigureElections(election => election
+                .Configure(options => (options.LeaseDuration, options.CandidateId) = (5 * Eventually.Deadline, $"{Guid.NewGuid()}"))
+                .Configure(options => options.TokensAbove = 1)
+                .UsePostgres(postgres => (postgres.ConnectionString, postgres.AttemptTimeout) = (ConnectionString, Eventually.Deadline)));
         int running = 0;
-        foreach (string name in Jobs(Count)) jobs.Add(name, "*/5 * * * *", RunAsync);
+        foreach (string name in Jobs(Count)) jobs.AddAtomicJob<DbConnection>(name, "*/5 * * * *", RunAsync);
         _hosts.Add(builder.Build());
         await _hosts[^1].StartAsync();
 
-        async Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+        async Task RunAsync(DbConnection connection, Tick tick, CancellationToken lost)
         {
             _concurrency.Enqueue(Interlocked.Increment(ref running));
             await beforeEffect().WaitAsync(lost);
-            await services.GetRequiredService<SqlFence>().ExecuteOnceAsync(
-                Source, leadership.Token, tick,
-                (connection, _, _) => connection.ExecuteAsync("INSERT INTO effects VALUES (@Job)", tick), lost);
+            await connection.ExecuteAsync("INSERT INTO effects VALUES (@Job)", tick);
             Interlocked.Decrement(ref running);
         }
     }

@@ -318,8 +318,9 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
         const int Count = 60;
         FakeTimeProvider clock = new(DateTimeOffset.UtcNow.Date.AddDays(-2).AddMinutes(5));
         await AskAsync($"CREATE TABLE effects (job text); {SqlProviders.Of(SqlDialect.MySql).Records("tenure_record").Create}");
-        await AskAsync("CREATE TABLE statements (began datetime(6))");
-        await AskAsync("CREATE TRIGGER counted AFTER INSERT ON tenure_fence FOR EACH ROW INSERT INTO statements VALUES (now(6))");
+        // The first raise of a job is not a part of a batch.
+        await Task.WhenAll(Jobs(Count).Select(job => RaiseAsync(job, 1)));
+        await RecordStatementsAsync("tenure_fence");
         using IHost first = await StartAsync(), second = await StartAsync();
         await Eventually.IsTrueAsync(
             "the jobs are stored", async _ => await AskAsync("SELECT count(*) FROM tenure_record WHERE name LIKE '%schedule'") == Count);
@@ -336,21 +337,20 @@ public abstract class MySqlBurstContract(DatabaseOnServer database) : IAsyncLife
         async Task<IHost> StartAsync()
         {
             HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-            LeaderElectionBuilder jobs = builder.Services.AddSingleton<TimeProvider>(clock)
-                .AddJobs("shop", set => set.MaxConcurrentRuns = 2)
-                .Configure(options => (options.LeaseDuration, options.CandidateId) = (5 * Eventually.Deadline, $"{Guid.NewGuid()}"))
-                .UseSql(() => _source.CreateConnection(), sql => sql.AttemptTimeout = Eventually.Deadline)
-                .WithSqlFence(_ => _source);
-            foreach (string name in Jobs(Count)) jobs.Add(name, "*/5 * * * *", RunAsync);
+            TenureBuilder jobs = builder.Services.AddSingleton<TimeProvider>(clock).AddSingleton<DbDataSource>(_source)
+                .AddTenure("shop")
+                .Configure(options => options.ConfigureJobSet(set => set.MaxConcurrentRuns = 2))
+                .ConfigureElections(election => election
+                    .Configure(options => (options.LeaseDuration, options.CandidateId) = (5 * Eventually.Deadline, $"{Guid.NewGuid()}"))
+                    .UseSql(() => _source.CreateConnection(), sql => sql.AttemptTimeout = Eventually.Deadline));
+            foreach (string name in Jobs(Count)) jobs.AddAtomicJob<DbConnection>(name, "*/5 * * * *", RunAsync);
             IHost host = builder.Build();
             await host.StartAsync();
             return host;
         }
 
-        Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
-            services.GetRequiredService<SqlFence>().ExecuteOnceAsync(
-                _source, leadership.Token, tick,
-                (connection, transaction, _) => connection.ExecuteAsync("INSERT INTO effects VALUES (@Job)", tick, transaction), lost);
+        static Task RunAsync(DbConnection connection, Tick tick, CancellationToken lost) =>
+            connection.ExecuteAsync("INSERT INTO effects VALUES (@Job)", tick);
     }
 
     private static string[] Jobs(int count) => [.. Enumerable.Range(0, count).Select(number => $"job-{number}")];

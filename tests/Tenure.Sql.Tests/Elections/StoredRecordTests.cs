@@ -55,6 +55,7 @@ public abstract class SqlStoredRecordTests(Database server, string backend) : St
     protected override async Task CheckFencesAsync()
     {
         await using DbDataSource database = Database.Source(server.Dialect, _connectionString);
+        await using DbConnection connection = database.CreateConnection();
         SqlFence job = new("job"), orders = SqlFence.ForGroup("orders");
         FencingToken token = FencingToken.Create("job", 35, "worker");
         await CheckFenceAsync(job.Over(database), "job");
@@ -65,8 +66,8 @@ public abstract class SqlStoredRecordTests(Database server, string backend) : St
         (await job.ReadLogAsync(database, after: null, 10)).Select(entry => entry.Content.ToArray()).ShouldBe([[0, 255], [2]]);
         (await orders.ReadPartitionLogAsync(database, "acme", after: null, 10)).Single().Content.ToArray().ShouldBe([0, 255]);
 
-        Task<bool> RunAsync(int day) => job.ExecuteOnceAsync(
-            database,
+        Task<bool> RunAsync(int day) => job.RunTickAsync(
+            connection,
             token,
             new Tick("job", new DateTimeOffset(2026, 1, day, 0, 0, 0, TimeSpan.Zero)),
             async (_, transaction, cancellationToken) =>

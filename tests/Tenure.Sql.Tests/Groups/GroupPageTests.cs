@@ -26,7 +26,8 @@ public sealed class GroupPageTests(PostgresDatabase database) : IClassFixture<Po
         await using DbConnection connection = await source.OpenConnectionAsync();
         await connection.ExecuteAsync("CREATE TABLE invoice (tenant text)");
         await RunShellAsync(0, source);
-        await connection.ExecuteAsync(SqlFence.ForGroup("billing").PostgresGuard("invoice", "tenant"));
+        await connection.ExecuteAsync(
+            SqlFence.ForGroup("billing").GuardScript(SqlDialect.PostgreSql, "invoice", new() { PartitionColumn = "tenant" }));
         HostApplicationBuilder builder = Builder(source);
 
         builder.Services.AddLeaderElection("billing")

@@ -25,7 +25,7 @@ public sealed class PostgresGroupFenceTests(PostgresDatabase database) : ServerG
     {
         await using DbConnection connection = await Database.OpenAsync();
         SqlFence fence = await CreateTableAsync(connection);
-        await connection.ExecuteAsync(fence.PostgresGuard(_table, "\"Tenant\""));
+        await connection.ExecuteAsync(fence.GuardScript(SqlDialect.PostgreSql, _table, new() { PartitionColumn = "\"Tenant\"" }));
 
         Task write = fence.ExecuteAsync(connection, Token(Tenant, 1), (_, transaction, _) =>
             connection.ExecuteAsync(string.Format(change, _table), new { Tenant }, transaction));
@@ -39,7 +39,7 @@ public sealed class PostgresGroupFenceTests(PostgresDatabase database) : ServerG
     {
         await using DbConnection connection = await Database.OpenAsync();
         SqlFence fence = await CreateTableAsync(connection), election = new(Group);
-        await connection.ExecuteAsync(fence.PostgresGuard(_table, "id"));
+        await connection.ExecuteAsync(fence.GuardScript(SqlDialect.PostgreSql, _table, new() { PartitionColumn = "id" }));
         FencingToken present = Token("1", 2), ofElection = FencingToken.Create(Group, 1, "a");
         await fence.RaiseAsync(connection, present);
         await election.ProvisionAsync(connection);

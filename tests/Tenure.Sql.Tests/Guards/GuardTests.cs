@@ -192,7 +192,7 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
     private protected Task<GuardState> StateAsync(DbConnection connection, string table) =>
         SqlProviders.Of(database.Dialect).Guards.ReadStateAsync(connection, null, Fence.GuardOf(table, new()), default);
 
-    protected Task<bool> TickAsync(DbConnection connection, string write) => Fence.ExecuteOnceAsync(
+    protected Task<bool> TickAsync(DbConnection connection, string write) => Fence.RunTickAsync(
         connection, Token(1), FirstTick,
         (_, transaction, _) => connection.ExecuteAsync(write, transaction: transaction));
 
@@ -248,7 +248,7 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
             await transaction.CommitAsync();
         };
         if (fence.IsGroup) yield break;
-        yield return connection => fence.ExecuteOnceAsync(
+        yield return connection => fence.RunTickAsync(
             connection,
             token,
             new Tick(token.Scope, DateTimeOffset.UnixEpoch.AddDays(1)),

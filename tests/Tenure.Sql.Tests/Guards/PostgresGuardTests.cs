@@ -81,7 +81,7 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
         await using DbConnection connection = await GuardAsync(options: new() { AllowInserts = true });
         await ShouldRefuseAsync(connection.ExecuteAsync($"{Insert} ON CONFLICT (id) DO UPDATE SET n = 1"));
 
-        await connection.ExecuteAsync($"{Fence.PostgresGuard(Table)} ALTER TABLE {Table} DISABLE TRIGGER USER");
+        await connection.ExecuteAsync($"{Fence.GuardScript(SqlDialect.PostgreSql, Table)} ALTER TABLE {Table} DISABLE TRIGGER USER");
 
         (await ExistsAsync(connection)).ShouldBeFalse();
     }
@@ -163,7 +163,7 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
             $"""CREATE SCHEMA "{Scope}"; SET search_path = "{Scope}"; CREATE TABLE "it's 5%" AS SELECT 0 AS id""");
         if (isProvisioned) await fence.ProvisionAsync(connection);
 
-        await connection.ExecuteAsync(fence.PostgresGuard("\"it's 5%\""));
+        await connection.ExecuteAsync(fence.GuardScript(SqlDialect.PostgreSql, "\"it's 5%\""));
 
         await fence.ProvisionAsync(connection);
         await using DbTransaction transaction = await fence.BeginTransactionAsync(connection, token);
@@ -188,7 +188,7 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
         await connection.ExecuteAsync(change);
 
         (await connection.QuerySingleAsync<int>($"SELECT count(*) FROM {table} WHERE id = 0")).ShouldBe(0);
-        await connection.ExecuteAsync(fence.PostgresGuard(parent));
+        await connection.ExecuteAsync(fence.GuardScript(SqlDialect.PostgreSql, parent));
         await Should.ThrowAsync<PostgresException>(connection.ExecuteAsync(change));
     }
 
@@ -266,7 +266,7 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
             """);
         string write = $"{change} {Table}; INSERT INTO report VALUES (1)";
 
-        await Fence.ExecuteOnceAsync(connection, Token(1), FirstTick, async (_, transaction, cancellationToken) =>
+        await Fence.RunTickAsync(connection, Token(1), FirstTick, async (_, transaction, cancellationToken) =>
         {
             await connection.ExecuteAsync(write);
             // A second context does this before each write.
@@ -302,8 +302,9 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
         await group.ProvisionAsync(connection);
 
         await connection.ExecuteAsync($"""
-            CREATE TABLE {Table} (tenant text) PARTITION BY LIST (tenant); {group.PostgresGuard(Table, "tenant")}
-            CREATE TABLE {Table}_all (tenant text); {group.PostgresGuard($"{Table}_all")}
+            CREATE TABLE {Table} (tenant text) PARTITION BY LIST (tenant);
+            {group.GuardScript(SqlDialect.PostgreSql, Table, new() { PartitionColumn = "tenant" })}
+            CREATE TABLE {Table}_all (tenant text); {group.GuardScript(SqlDialect.PostgreSql, $"{Table}_all")}
             ALTER TABLE {Table} ATTACH PARTITION {Table}_all DEFAULT
             """);
 
@@ -319,7 +320,7 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
         await fence.ProvisionAsync(connection);
         string table = $"guarded_{Guid.NewGuid():n}";
         await connection.ExecuteAsync($"CREATE TABLE {table} AS SELECT 0 AS id");
-        await connection.ExecuteAsync(fence.PostgresGuard(table));
+        await connection.ExecuteAsync(fence.GuardScript(SqlDialect.PostgreSql, table));
         return (fence, connection, table);
     }
 }

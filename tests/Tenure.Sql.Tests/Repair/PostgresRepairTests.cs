@@ -112,7 +112,6 @@ public sealed class PostgresRepairTests(PostgresDatabase database) : RepairTests
         shop.Store = shop.App;
         string[] jobs = ["bill", "report"];
         await shop.RestartAsync(jobs);
-        await shop.UntilAsync("report", _ => true);
         Func<Task> restore =
             await RepairedShop.BackUpAsync(shop.App, "effect", "tenure_fence", "tenure_fence_position", "tenure_election_record");
         foreach (string job in jobs) await RunNowAsync(shop, job);
@@ -155,7 +154,6 @@ public sealed class PostgresRepairTests(PostgresDatabase database) : RepairTests
         await using RepairedShop shop = await RepairedShop.CreateAsync(Server);
         string[] jobs = ["bill", "report"];
         await shop.RestartAsync(jobs);
-        await shop.UntilAsync("report", _ => true);
         Func<Task> restore = await RepairedShop.BackUpAsync(shop.Store, "tenure_election_record");
         foreach (string job in jobs)
         {

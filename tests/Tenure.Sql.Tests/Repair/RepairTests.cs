@@ -17,28 +17,26 @@ public abstract class RepairTests(Database database)
         await using RepairedShop shop = await RepairedShop.CreateAsync(database);
         string[] jobs = [.. Enumerable.Range(1, 28).Select(number => $"bill-{number}")];
         (shop.TokensAbove, shop.Day) = (HighToken, -2);
-        await shop.RestartAsync([.. jobs, "former", "report", "orders"]);
+        await shop.RestartAsync([.. jobs, "former", "orders"]);
         await shop.PassAsync(-1, [.. jobs, "former"]);
-        await shop.UntilAsync("report", _ => true);
         await ShouldOwnAsync();
 
         (shop.Store, shop.TokensAbove) = (await shop.NewDatabaseAsync(), 0);
-        await shop.RestartAsync([.. jobs, "report", "orders"]);
+        await shop.RestartAsync([.. jobs, "orders"]);
 
         await shop.ShouldReportAsync("fence_ahead", "'bill-1': its fence has the token 9000");
         await Eventually.IsTrueAsync(
-            "the plan has all", async _ => (await shop.RunRepairAsync()).Text.Contains($"{jobs.Length + 3} problems"));
+            "the plan has all", async _ => (await shop.RunRepairAsync()).Text.Contains($"{jobs.Length + 2} problems"));
         CommandOutput plan = await shop.RunRepairAsync();
         plan.ExitCode.ShouldBe(1);
         plan.Lines[^1].ShouldEndWith("nothing was changed; --apply carries out this plan");
         (await shop.Repair.PlanAsync()).Steps.Select(step => step.Name)
-            .ShouldBe([.. jobs, "former", "report", "orders"], ignoreOrder: true);
+            .ShouldBe([.. jobs, "former", "orders"], ignoreOrder: true);
 
         (await shop.RunRepairAsync("--apply")).ShouldSucceed();
 
         (await shop.RunRepairAsync("--apply")).Text.ShouldEndWith("nothing needs a repair");
         await ShouldOwnAsync();
-        await shop.UntilAsync("report", _ => true);
         await Eventually.IsTrueAsync("the cause is logged", () => shop.Log.Texts.Any(line => line.Contains("reports fence_ahead")));
         await shop.PassAsync(0, jobs);
         foreach (string job in jobs) (await shop.EffectsAsync(job)).ShouldBe([-1, 0]);

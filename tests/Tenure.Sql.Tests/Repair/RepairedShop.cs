@@ -67,34 +67,33 @@ internal sealed class RepairedShop(Database server) : IAsyncDisposable
         Installation created = await Installation.CreateAsync(server);
         _databases.Add(created);
         string? user = server.Dialect == SqlDialect.Sqlite ? null : created.User;
-        string script = new TenureTables { Fences = ["shop", "report"], Groups = ["orders"], GrantTo = user }.Script(server.Dialect);
+        string script = new TenureTables { Fences = ["shop"], Groups = ["orders"], GrantTo = user }.Script(server.Dialect);
         (await created.RunInClientAsync(script)).ShouldSucceed();
         return created;
     }
 
-    /// <summary>Starts the set <c>shop</c> with these jobs. <c>report</c> is a job of its own, and <c>orders</c> is a group.</summary>
+    /// <summary>Starts the application <c>shop</c> with these jobs. Only <c>orders</c> is a group.</summary>
     public async Task RestartAsync(params string[] names)
     {
         await StopAsync();
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(Log);
         IServiceCollection services = builder.Services.AddSingleton(App.Service).AddSingleton<TimeProvider>(_clock);
-        LeaderElectionBuilder? set = null;
-        foreach (string name in names)
+        string[] jobs = [.. names.Except(["orders"])];
+        TenureBuilder shop = services.AddTenure("shop").ConfigureElections(election => Elect(election));
+        foreach (string job in jobs) shop.AddJob<IServiceProvider>(job, Daily, CommitAsync, options => options.Attempts = 1);
+        if (names.Contains("orders"))
         {
-            if (name == "report") Elect(services.AddLeaderElection(name)).RunOnSchedule(Daily, CommitAsync);
-            else if (name != "orders") (set ??= Elect(services.AddJobs("shop"))).Add(name, Daily, CommitAsync);
-            else Elect(services.AddLeaderElection(name)).RunForEachPartition(1, IdleAsync, group => group.SettleTime = TimeSpan.Zero);
+            Elect(services.AddLeaderElection("orders")).WithSqlFence()
+                .RunForEachPartition(1, IdleAsync, group => group.SettleTime = TimeSpan.Zero);
         }
 
-        services.AddTenureDiagnostics();
         _host = builder.Build();
         await _host.StartAsync();
-        foreach (string job in names.Except(["report", "orders"])) await UntilAsync(job, _ => true);
+        foreach (string job in jobs) await UntilAsync(job, _ => true);
     }
 
-    public ScheduledJob Job(string name) =>
-        Services.GetKeyedService<ScheduledJob>(name) ?? Services.GetRequiredService<JobSet>().GetJob(name);
+    public ScheduledJob Job(string name) => Services.GetRequiredService<JobSet>().GetJob(name);
 
     public Task<JobStatus> UntilAsync(string job, Func<JobStatus, bool> holds) => Eventually.HasAsync(
         $"'{job}' has the expected status",
@@ -151,18 +150,18 @@ internal sealed class RepairedShop(Database server) : IAsyncDisposable
 
     private Task<HealthReport> CheckAsync() => Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
 
-    private async Task CommitAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    private async Task CommitAsync(IServiceProvider services, Tick tick, CancellationToken lost)
     {
-        SqlFence fence = services.GetRequiredKeyedService<SqlFence>(tick.Job == "report" ? "report" : "shop");
-        await fence.ExecuteOnceAsync(App.Service, leadership.Token, tick, InsertAsync, lost);
-
-        Task InsertAsync(DbConnection connection, DbTransaction transaction, CancellationToken ended) => connection.ExecuteAsync(
-            "INSERT INTO effect VALUES (@Job, @Days)", new { tick.Job, (tick.Time - _lastTick).Days }, transaction);
+        await using DbConnection connection = await services.GetRequiredService<DbDataSource>().OpenConnectionAsync(lost);
+        await using DbTransaction transaction = await connection.BeginTransactionAsync(lost);
+        if (!await services.GetRequiredService<SqlFence>().ClaimOnceAsync(transaction, Leadership.Current!.Token, tick, lost)) return;
+        await connection.ExecuteAsync("INSERT INTO effect VALUES (@Job, @Days)", new { tick.Job, (tick.Time - _lastTick).Days });
+        await transaction.CommitAsync(lost);
     }
 
     private LeaderElectionBuilder Elect(LeaderElectionBuilder election)
     {
-        election.WithSqlFence().Configure(options =>
+        election.Configure(options =>
         {
             options.TokensAbove = TokensAbove;
             options.RetryDelay = TimeSpan.FromMilliseconds(500);

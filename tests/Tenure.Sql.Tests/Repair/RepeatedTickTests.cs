@@ -24,7 +24,6 @@ public sealed class RepeatedTickTests(PostgresDatabase database) : IClassFixture
         IVersionedObject record = reader.OpenRecord("schedule");
         shop.Day = -2;
         await shop.RestartAsync(Job);
-        await shop.UntilAsync(Job, _ => true);
         await RestartOnAsync(day: -1);
         Func<Task> restore = await RepairedShop.BackUpAsync(shop.App, "effect", "tenure_fence_position");
         VersionedContent backup = (await record.ReadAsync(default))!;

@@ -70,18 +70,14 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
     [SkippableFact]
     public async Task Jobs_have_one_effect_and_follow_their_operator()
     {
-        await InstallAsync("--scope", "shop", "--other-writer", "report");
-        IHost host = await StartAsync(services =>
-        {
-            Elect(services.AddJobs("shop")).WithSqlFence()
-                .Add("invoices", Schedule.Never, RunOnceAsync, job => job.HistoryLength = 50)
-                .AddForEach(
-                    "statement", (_, _) => Task.FromResult<IEnumerable<NamedSchedule>>([new("acme", Schedule.Never)]), RunOnceAsync);
-            Elect(services.AddLeaderElection("report")).WithSqlFence().RunOnSchedule(Schedule.Never, RunOnceAsync);
-            services.AddHealthChecks().AddJobs("shop").AddLeaderElection("report");
-        });
+        await InstallAsync("--scope", "shop");
+        IHost host = await StartAsync(services => services.AddTenure("shop").ConfigureElections(election => Elect(election))
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult<string[]>(["acme"]))
+            .AddAtomicJob<DbConnection>("invoices", Schedule.Never, InsertAsync, job => job.HistoryLength = 50)
+            .AddAtomicTenantJob<DbConnection>("statement", Schedule.Never, (own, _, tick, lost) => InsertAsync(own, tick, lost))
+            .AddJob<IServiceProvider>("report", Schedule.Never, ClaimAndInsertAsync));
         JobSet shop = host.Services.GetRequiredService<JobSet>();
-        await Eventually.IsTrueAsync("the set lists its jobs", async token => (await shop.ListJobsAsync(token)).Count == 2);
+        await Eventually.IsTrueAsync("the set lists its jobs", async token => (await shop.ListJobsAsync(token)).Count == 3);
         ScheduledJob invoices = shop.GetJob("invoices"), report = host.Services.GetRequiredKeyedService<ScheduledJob>("report");
 
         foreach (ScheduledJob job in (ScheduledJob[])[invoices, shop.GetJob("statement", "acme"), report]) await job.RunNowAsync();
@@ -164,7 +160,6 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
     [SkippableTheory]
     [InlineData("leader")]
     [InlineData("job")]
-    [InlineData("set")]
     [InlineData("group")]
     public async Task Without_the_script_the_log_names_the_table_and_the_command_and_the_service_is_not_healthy(string kind)
     {
@@ -172,18 +167,32 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
 
         IHost host = await StartAsync(services =>
         {
-            LeaderElectionBuilder election = Elect(kind == "set" ? services.AddJobs("work") : services.AddLeaderElection("work"));
-            _ = kind switch
+            if (kind == "job")
             {
-                "leader" => election.RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost)),
-                "job" => election.RunOnSchedule("0 3 * * *", RunOnceAsync),
-                "set" => election.Add("invoices", "0 3 * * *", RunOnceAsync),
-                _ => election.RunForEachPartition(count: 1, (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost)),
-            };
-            _ = kind == "set" ? services.AddHealthChecks().AddJobs("work") : services.AddHealthChecks().AddLeaderElection("work");
+                services.AddTenure("work").WithoutDatabase(election => Elect(election))
+                    .AddJob<IServiceProvider>("invoices", "0 3 * * *", (_, _) => Task.CompletedTask);
+                return;
+            }
+
+            LeaderElectionBuilder election = Elect(services.AddLeaderElection("work"));
+            if (kind == "leader") election.RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
+            else election.RunForEachPartition(count: 1, (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost));
+            services.AddHealthChecks().AddLeaderElection("work");
         });
 
         await ShouldReportAsync(host, Elections, "--all --grant USER");
+    }
+
+    [SkippableFact]
+    public async Task Without_the_script_the_error_of_a_startup_step_says_that_no_step_can_apply_it()
+    {
+        await CreateAsync();
+
+        StartupStepException error = await Should.ThrowAsync<StartupStepException>(StartAsync(services =>
+            services.AddTenure("shop").RunAtStartup<IServiceProvider>("migrate", (_, _) => Task.CompletedTask)));
+
+        error.Message.ShouldContain("a step needs Tenure's tables for its own lease");
+        error.Message.ShouldContain($"`tenure fence sql {Installation.Kind} --all --grant USER`");
     }
 
     [SkippableFact]
@@ -216,13 +225,18 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
         await ShouldReportAsync(host, "tenure_fence", "--all --scope relay --grant USER");
     }
 
-    private static async Task RunOnceAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
-        await services.GetRequiredService<SqlFence>().ExecuteOnceAsync(
-            services.GetRequiredService<DbDataSource>(),
-            leadership.Token,
-            tick,
-            (connection, transaction, _) => connection.ExecuteAsync("INSERT INTO effect VALUES (@Job)", new { tick.Job }, transaction),
-            lost);
+    private static Task InsertAsync(DbConnection connection, Tick tick, CancellationToken lost) =>
+        connection.ExecuteAsync("INSERT INTO effect VALUES (@Job)", new { tick.Job });
+
+    private static Task ClaimAndInsertAsync(IServiceProvider services, Tick tick, CancellationToken lost)
+    {
+        (SqlFence fence, FencingToken token) = (services.GetRequiredService<SqlFence>(), Leadership.Current!.Token);
+        return fence.ExecuteAsync(services.GetRequiredService<DbDataSource>(), token, async (connection, transaction, _) =>
+        {
+            if (await fence.ClaimOnceAsync(transaction, token, tick, lost))
+                await connection.ExecuteAsync("INSERT INTO effect VALUES (@Job)", new { tick.Job }, transaction);
+        }, lost);
+    }
 
     private static async Task WriteAsync(IServiceProvider services, Leadership leadership, string writer, CancellationToken lost)
     {

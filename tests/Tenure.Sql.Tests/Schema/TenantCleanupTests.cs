@@ -46,7 +46,7 @@ public abstract class TenantCleanupTests(Database database)
     {
         FencingToken token = TokenOf(tenant);
         Tick tick = new(token.Scope, DateTimeOffset.UnixEpoch.AddMinutes(minute)) { IsRerun = isRerun };
-        return _set.ExecuteOnceAsync(connection, token, tick, (_, _, _) => Task.CompletedTask);
+        return _set.RunTickAsync(connection, token, tick, (_, _, _) => Task.CompletedTask);
     }
 
     private static FencingToken TokenOf(string tenant, long number = 2) =>

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Sql.Tests;
 
-/// <summary>A process with a job, a set, a leader and a group. It prints its log, its health, its ticks and its tokens.</summary>
+/// <summary>A process with a job, a leader and a group. It prints its log, its health, its ticks and its tokens.</summary>
 internal static class ClockReplica
 {
     public const string Verb = "clock";
@@ -24,17 +24,10 @@ internal static class ClockReplica
         builder.Logging.AddSimpleConsole(console => console.SingleLine = true).AddFilter("Microsoft", LogLevel.None);
         DbDataSource source = Database.Source(dialect, connectionString);
         IServiceCollection services = builder.Services.AddSingleton(source);
-        await using (DbConnection connection = await source.OpenConnectionAsync())
-        {
-            await new SqlFence($"{name}-single").ProvisionAsync(connection);
-            await new SqlFence($"{name}-set").ProvisionAsync(connection);
-        }
-
-        Use(services.AddLeaderElection($"{name}-single")).WithSqlFence().RunOnSchedule("@every 1s", PrintTickAsync, CatchUp);
-        Use(services.AddJobs($"{name}-set")).WithSqlFence().Add($"{name}-member", "@every 1s", PrintTickAsync, CatchUp);
+        services.AddTenure($"{name}-set").ConfigureElections(election => Use(election))
+            .AddJob<IServiceProvider>($"{name}-member", "@every 1s", PrintTickAsync, job => job.Missed = MissedTicks.All);
         Use(services.AddLeaderElection($"{name}-plain")).RunWhileLeader((leadership, lost) => PrintAsync("leader", leadership, lost));
         Use(services.AddLeaderElection($"{name}-group")).RunForEachPartition(1, (_, _, own, lost) => PrintAsync("owner", own, lost));
-        services.AddHealthChecks().AddLeaderElection($"{name}-single").AddJobs($"{name}-set");
         if (mode == Mode.OnlyFenceHasClock) services.UseInMemoryElections();
         if (mode == Mode.Unchecked) services.ConfigureAll<LeaderElectionOptions>(election => election.CheckClock = false);
 
@@ -53,9 +46,7 @@ internal static class ClockReplica
             dialect == SqlDialect.PostgreSql ? election.UsePostgres(connectionString) : election.UseSql();
     }
 
-    private static void CatchUp(ScheduleOptions job) => job.Missed = MissedTicks.All;
-
-    private static Task PrintTickAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
+    private static Task PrintTickAsync(IServiceProvider services, Tick tick, CancellationToken lost) =>
         Console.Out.WriteLineAsync($"tick {tick.Job} {tick.Time.ToUnixTimeSeconds()}");
 
     private static Task PrintAsync(string role, Leadership leadership, CancellationToken lost)

@@ -187,12 +187,8 @@ public sealed class ServerCheckTests(PostgresDatabase postgres) : IClassFixture<
         await fence.ProvisionAsync(connection);
         int effects = 0;
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.UseInMemoryElections().AddLeaderElection(_name).RunOnSchedule("@never", async (_, tick, leadership, lost) =>
-        {
-            Tick later = new(_name, tick.Time.AddMilliseconds(1));
-            await fence.ExecuteOnceAsync(connection, leadership.Token, later, (_, _, _) => Task.CompletedTask, lost);
-            await fence.ExecuteOnceAsync(connection, leadership.Token, tick, (_, _, _) => Task.FromResult(++effects), lost);
-        });
+        builder.Services.AddTenure("shop").WithoutDatabase(election => election.UseInMemory())
+            .AddJob<IServiceProvider>(_name, Schedule.Never, RunAsync, job => job.Attempts = 1);
         using IHost host = builder.Build();
         await host.StartAsync();
         ScheduledJob job = host.Services.GetRequiredService<ScheduledJob>();
@@ -205,6 +201,13 @@ public sealed class ServerCheckTests(PostgresDatabase postgres) : IClassFixture<
 
         await Eventually.IsTrueAsync("the tick has its effect", () => effects == 1);
         await host.StopAsync();
+
+        async Task RunAsync(IServiceProvider services, Tick tick, CancellationToken lost)
+        {
+            FencingToken token = FencingToken.Create(_name, 1, "a");
+            await fence.RunTickAsync(connection, token, new(_name, tick.Time.AddMilliseconds(1)), (_, _, _) => Task.CompletedTask);
+            await fence.RunTickAsync(connection, token, tick, (_, _, _) => Task.FromResult(++effects));
+        }
     }
 
     private LeaderElection CreateWithoutClock() => SqlElection.Create(_name, Database.Source(SqlDialect.Sqlite, "Data Source=:memory:"));

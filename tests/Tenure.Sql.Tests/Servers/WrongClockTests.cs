@@ -103,11 +103,8 @@ public sealed class WrongClockTests(PostgresDatabase postgres, MariaDatabase mar
         return await PrintsAsync(replica, command);
     }
 
-    private static async Task ReportsAsync(ChildProcess replica, string text)
-    {
-        foreach (string election in (string[])["-single'", "-set'"])
-            await replica.Output.WaitForAsync(line => line.Contains(election) && line.Contains(text), text);
-    }
+    private static Task<string> ReportsAsync(ChildProcess replica, string text) =>
+        replica.Output.WaitForAsync(line => line.Contains("-set'") && line.Contains(text), text);
 
     private async Task ShouldWaitAsync(Database database, TimeSpan error, ClockReplica.Mode mode)
     {
@@ -136,8 +133,8 @@ public sealed class WrongClockTests(PostgresDatabase postgres, MariaDatabase mar
     private async Task RunsJobsAsync(ChildProcess replica)
     {
         HashSet<string> before = [.. replica.Output.Lines];
-        foreach (string tick in (string[])[$"tick {_name}-single", $"tick {_name}-member"])
-            await replica.Output.WaitForAsync(line => line.StartsWith(tick, StringComparison.Ordinal) && !before.Contains(line), tick);
+        string tick = $"tick {_name}-member";
+        await replica.Output.WaitForAsync(line => line.StartsWith(tick, StringComparison.Ordinal) && !before.Contains(line), tick);
     }
 
     private async Task<ChildProcess> StartAsync(Database database, ProcessClock clock, ClockReplica.Mode mode = ClockReplica.Mode.Usual)
