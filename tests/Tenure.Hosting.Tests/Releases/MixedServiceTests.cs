@@ -1,6 +1,6 @@
 namespace Tenure.Hosting.Tests;
 
-/// <summary>Replicas of the previous release and of this version share a job set, tenants and guarded tables.</summary>
+/// <summary>Replicas of the previous release on <c>AddJobs</c>, and of this version, share jobs, tenants and guarded tables.</summary>
 [Trait("Category", "All")]
 public sealed class MixedServiceTests
 {
@@ -10,7 +10,7 @@ public sealed class MixedServiceTests
 
     [SkippableTheory]
     [MemberData(nameof(Kinds))]
-    public async Task Each_tick_has_one_effect_through_an_upgrade_new_guards_and_a_rollback(string kind)
+    public async Task Each_tick_has_one_effect_and_no_step_repeats_through_an_upgrade_new_guards_and_a_rollback(string kind)
     {
         await using ShopDatabase database = await ShopDatabase.StartAsync(kind);
         await using ShopReplica old = new("old", database, Previous.Value);
@@ -22,29 +22,11 @@ public sealed class MixedServiceTests
         await database.HasAllWorkOfAsync("old");
 
         await ReplaceAsync(database, old, upgraded);
+        await database.RelayTokenOfAsync("new");
         await upgraded.ChangeSchemaAsync(context => context.Database.CreateGuardsAsync());
         await ReplaceAsync(database, upgraded, rollback);
 
-        DateTimeOffset[] ticks = [.. (await database.InvoicesAsync()).Select(invoice => invoice.Tick).Order()];
-        ticks.ShouldBe(ticks.Select((_, index) => ticks[0].AddSeconds(index)));
-    }
-
-    [SkippableFact]
-    public async Task Each_tick_has_one_effect_and_no_step_repeats_through_a_move_to_AddTenure_and_a_rollback()
-    {
-        await using ShopDatabase database = await ShopDatabase.StartAsync("postgres");
-        await using ShopReplica old = new("old", database, Previous.Value);
-        await using ShopReplica moved = new("moved", database, typeof(ShopApplication));
-        await using ShopReplica rollback = new("rollback", database, Previous.Value);
-        await old.ChangeSchemaAsync(context => context.Database.EnsureCreatedAsync());
-        await old.App.StartAsync();
-        await database.HasAllWorkOfAsync("old");
-
-        await ReplaceAsync(database, old, moved);
-        await database.RelayTokenOfAsync("moved");
-        await ReplaceAsync(database, moved, rollback);
-
-        moved.Steps.Concat(rollback.Steps).ShouldBeEmpty();
+        upgraded.Steps.Concat(rollback.Steps).ShouldBeEmpty();
         DateTimeOffset[] ticks = [.. (await database.InvoicesAsync()).Select(invoice => invoice.Tick).Order()];
         ticks.ShouldBe(ticks.Select((_, index) => ticks[0].AddSeconds(index)));
     }

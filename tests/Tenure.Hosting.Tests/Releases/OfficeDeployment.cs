@@ -1,20 +1,17 @@
-using System.Collections.Concurrent;
-
 namespace Tenure.Hosting.Tests;
 
 /// <summary>Replicas of <see cref="OfficeService"/> in any versions, on one database.</summary>
 internal sealed class OfficeDeployment(ShopDatabase database, string schedule, TimeProvider clock) : IAsyncDisposable
 {
     private readonly Dictionary<string, (IHost Host, Type Version)> _replicas = [];
-    private readonly ConcurrentDictionary<string, string> _owners = [];
-    private readonly ConcurrentQueue<string> _overlaps = [];
+    private readonly LastingWork _lasting = new();
 
     /// <param name="replica">The candidate's name.</param>
     /// <param name="version"><see cref="OfficeService"/>, or what <see cref="Released.Load"/> returns for it.</param>
     public async Task<IHost> StartAsync(string replica, Type version)
     {
-        Func<string, CancellationToken, Task> occupy = (work, lost) => OccupyAsync(replica, work, lost);
-        IHost host = Call<IHost>(version, nameof(OfficeService.Build), replica, database.For(replica), schedule, clock, occupy);
+        IHost host = Call<IHost>(
+            version, nameof(OfficeService.Build), replica, database.For(replica), schedule, clock, _lasting.On(replica));
         _replicas.Add(replica, (host, version));
         await host.StartAsync();
         return host;
@@ -40,12 +37,7 @@ internal sealed class OfficeDeployment(ShopDatabase database, string schedule, T
         return OfficeService.Jobs.All(job => facts.Any(line => line.StartsWith($"{job} {fact}", StringComparison.Ordinal)));
     });
 
-    /// <summary>Returns when all lasting work runs on replicas whose names have this prefix. Fails if any has overlapped.</summary>
-    public Task LastingWorkRunsOnAsync(string prefix) => Eventually.IsTrueAsync($"all lasting work runs on '{prefix}'", () =>
-    {
-        _overlaps.ShouldBeEmpty();
-        return OfficeService.LastingWorks.All(work => _owners.GetValueOrDefault(work, "").StartsWith(prefix, StringComparison.Ordinal));
-    });
+    public Task LastingWorkRunsOnAsync(string prefix) => _lasting.RunsOnAsync(prefix, OfficeService.LastingWorks);
 
     /// <summary>No step has run twice, and each start of lasting work had a higher token than the one before it.</summary>
     public async Task ShouldHaveOneSeedAndRisingTokensAsync()
@@ -67,11 +59,4 @@ internal sealed class OfficeDeployment(ShopDatabase database, string schedule, T
 
     private static T Call<T>(Type version, string method, params object[] arguments) =>
         (T)version.GetMethod(method)!.Invoke(obj: null, arguments)!;
-
-    private async Task OccupyAsync(string replica, string work, CancellationToken lost)
-    {
-        if (!_owners.TryAdd(work, replica)) _overlaps.Enqueue($"{work} has started on {replica} while it ran");
-        await Task.Delay(Timeout.Infinite, lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _owners.TryRemove(work, out _);
-    }
 }

@@ -82,7 +82,7 @@ internal static class OfficeService
         .. job.Skips.Select(skip => $"{job.Name} skipped {skip.First:MM-dd} to {skip.Last:MM-dd}: {skip.Reason}"),
     ];
 
-    private sealed class Office(DbContextOptions<Office> options) : DbContext(options)
+    internal sealed class Office(DbContextOptions<Office> options) : DbContext(options)
     {
         protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.Entity<Effect>().ToTable("effects");
     }

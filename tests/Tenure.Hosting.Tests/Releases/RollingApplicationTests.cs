@@ -14,49 +14,11 @@ public sealed class RollingApplicationTests
 
     [SkippableTheory]
     [MemberData(nameof(Kinds))]
-    public async Task An_upgrade_and_a_rollback_lose_no_tick_and_repeat_no_effect(string kind)
-    {
-        await using ShopDatabase database = await ShopDatabase.StartAsync(kind);
-        await using OfficeDeployment office = new(database, "@every 1s", TimeProvider.System);
-        for (int number = 0; number < Replicas; number++)
-        {
-            IHost old = await office.StartAsync($"old-{number}", Previous.Value);
-            old.Services.GetService<JobSet>().ShouldBeNull("its types are those of the release");
-        }
+    public Task An_upgrade_and_a_rollback_lose_no_tick_and_repeat_no_effect(string kind) => UpgradeAndRollBackAsync(kind, Previous.Value);
 
-        await HasAllWorkAsync("old");
-
-        await RollAsync("old", "new", typeof(OfficeService));
-        await RollAsync("new", "rollback", Previous.Value);
-
-        await office.ShouldHaveOneSeedAndRisingTokensAsync();
-        foreach (string job in OfficeService.Jobs)
-        {
-            IEnumerable<DateTimeOffset> written = (await database.EffectsAsync(job)).Select(effect => effect.Tick!.Value).Order();
-
-            // The plain job may repeat a run that a stop has interrupted.
-            DateTimeOffset[] ticks = [.. job == "report" ? written.Distinct() : written];
-            ticks.ShouldBe(ticks.Select((_, index) => ticks[0].AddSeconds(index)), job);
-        }
-
-        async Task RollAsync(string former, string next, Type version)
-        {
-            for (int number = 0; number < Replicas; number++)
-            {
-                await office.StartAsync($"{next}-{number}", version);
-                await EachJobRunsAgainAsync(database);
-                await office.StopAsync($"{former}-{number}");
-            }
-
-            await HasAllWorkAsync(next);
-        }
-
-        async Task HasAllWorkAsync(string generation)
-        {
-            await EachJobRunsAgainAsync(database);
-            await office.LastingWorkRunsOnAsync(generation);
-        }
-    }
+    [SkippableFact]
+    public Task A_move_from_the_removed_calls_and_a_rollback_lose_no_tick_and_repeat_no_effect() =>
+        UpgradeAndRollBackAsync("postgres", Previous.Value.Assembly.GetType("Tenure.Hosting.Tests.OlderOfficeService")!);
 
     [SkippableTheory]
     [MemberData(nameof(Kinds))]
@@ -90,6 +52,50 @@ public sealed class RollingApplicationTests
         {
             clock.Advance(TimeSpan.FromDays(1));
             return office.AllJobsAsync(observer, $"ran {clock.GetUtcNow():MM-dd}: Succeeded");
+        }
+    }
+
+    private static async Task UpgradeAndRollBackAsync(string kind, Type release)
+    {
+        await using ShopDatabase database = await ShopDatabase.StartAsync(kind);
+        await using OfficeDeployment office = new(database, "@every 1s", TimeProvider.System);
+        for (int number = 0; number < Replicas; number++)
+        {
+            IHost old = await office.StartAsync($"old-{number}", release);
+            old.Services.GetService<JobSet>().ShouldBeNull("its types are those of the release");
+        }
+
+        await HasAllWorkAsync("old");
+
+        await RollAsync("old", "new", typeof(OfficeService));
+        await RollAsync("new", "rollback", release);
+
+        await office.ShouldHaveOneSeedAndRisingTokensAsync();
+        foreach (string job in OfficeService.Jobs)
+        {
+            IEnumerable<DateTimeOffset> written = (await database.EffectsAsync(job)).Select(effect => effect.Tick!.Value).Order();
+
+            // The plain job may repeat a run that a stop has interrupted.
+            DateTimeOffset[] ticks = [.. job == "report" ? written.Distinct() : written];
+            ticks.ShouldBe(ticks.Select((_, index) => ticks[0].AddSeconds(index)), job);
+        }
+
+        async Task RollAsync(string former, string next, Type version)
+        {
+            for (int number = 0; number < Replicas; number++)
+            {
+                await office.StartAsync($"{next}-{number}", version);
+                await EachJobRunsAgainAsync(database);
+                await office.StopAsync($"{former}-{number}");
+            }
+
+            await HasAllWorkAsync(next);
+        }
+
+        async Task HasAllWorkAsync(string generation)
+        {
+            await EachJobRunsAgainAsync(database);
+            await office.LastingWorkRunsOnAsync(generation);
         }
     }
 

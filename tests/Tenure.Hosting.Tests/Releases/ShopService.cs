@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Hosting;
 
 namespace Tenure.Hosting.Tests;
 
-/// <summary>A service with startup steps, a job set, a group of names, a leader, guarded tables and the dashboard.</summary>
+/// <summary>A service with startup steps, jobs, work for each tenant, a leader, guarded tables and the dashboard.</summary>
 /// <remarks>
-/// It is also compiled against the previous release. So it may use only that API, and its signature has no type
-/// of Tenure. Its names and its model must fit the databases in tests/Released.
+/// tests/Tenure.PreviousRelease has it with the same signature and the same stored names. Its names and its model must fit the
+/// databases in tests/Released.
 /// </remarks>
 internal static class ShopService
 {
@@ -30,28 +30,29 @@ internal static class ShopService
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         builder.Services.AddRouting().AddSingleton(steps).AddDbContext<Books>(database);
         builder.Services.AddScoped<DbContext>(services => services.GetRequiredService<Books>());
-        Connect(builder.Services.AddJobs("shop"))
-            .FenceDbContext<Books>()
-            .Configure(options => options.FastTakeoverEndpoint = new(IPAddress.Loopback, replica == Faulty ? FaultyPort : 0))
-            .RunAtStartup("prepare", (_, _) => StepAsync("prepare"), stepVersion)
-            .ExecuteOnceAtStartup<Books>("seed", stepVersion, (_, _) => StepAsync("seed"))
-            .Add(Invoices, "@every 1s", BillAsync, ConfigureInvoices)
-            .AddForEach(
-                "reminders",
-                (_, _) => Task.FromResult<IEnumerable<NamedSchedule>>([new("north", Schedule.Never)]),
-                (services, tick, _, lost) =>
-                    services.GetRequiredService<Books>().Database.ExecuteOnceAsync(tick, _ => Task.CompletedTask, lost));
-        Connect(builder.Services.AddLeaderElection("tenants")).FenceDbContext<Books>().RunForEachName(
-            (_, _) => Task.FromResult<IEnumerable<string>>(Tenants),
-            ServeAsync,
-            group => group.SettleTime = TimeSpan.Zero);
-        Connect(builder.Services.AddLeaderElection("relay")).RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
+        builder.Services.AddTenure<Books>("shop").ConfigureElections(Connect)
+            .RunAtStartup<Books>("prepare", (_, _) => StepAsync("prepare"), step => step.Version = stepVersion)
+            .SeedAtStartup<Books>("seed", stepVersion, (_, _) => StepAsync("seed"))
+            .AddAtomicJob<Books>(Invoices, "@every 1s", BillAsync, ConfigureInvoices)
+            .UseTenants<Books>((_, _) => Task.FromResult<string[]>(["north"]))
+            .AddAtomicTenantJob<Books>("reminders", Schedule.Never, (_, _, _) => Task.CompletedTask)
+            .RunWhileLeader<Books>("relay", (_, _) => Task.CompletedTask);
+
+        // The group has another list of tenants.
+        builder.Services.AddTenure<Books>("tenants").ConfigureElections(Connect)
+            .UseTenants<Books>((_, _) => Task.FromResult(Tenants))
+            .RunForEachTenant<Books>("tenants", ServeAsync, group => group.SettleTime = TimeSpan.Zero);
         WebApplication app = builder.Build();
         app.MapTenure().AllowAnonymous();
         return app;
 
-        LeaderElectionBuilder Connect(LeaderElectionBuilder work) => (isPostgres ? work.UsePostgres() : work.UseSql())
-            .Configure(options => options.CandidateId = replica);
+        void Connect(LeaderElectionBuilder election)
+        {
+            // On SQLite, the releases had their elections in the application's own file.
+            if (!isPostgres) election.UseSql();
+            int port = (replica, election.Name) is (Faulty, "shop") ? FaultyPort : 0;
+            election.Configure(options => (options.CandidateId, options.FastTakeoverEndpoint) = (replica, new(IPAddress.Loopback, port)));
+        }
 
         Task StepAsync(string name)
         {
@@ -60,7 +61,7 @@ internal static class ShopService
         }
     }
 
-    public static void ConfigureInvoices(ScheduleOptions job)
+    private static void ConfigureInvoices(ScheduleOptions job)
     {
         job.FormerName = "billing";
         job.Missed = MissedTicks.All;
@@ -70,27 +71,22 @@ internal static class ShopService
         job.KeepOutput = true;
     }
 
-    private static Task BillAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    private static Task BillAsync(Books books, Tick tick, CancellationToken lost)
     {
-        string replica = leadership.Token.Holder!;
+        string replica = Leadership.Current!.Token.Holder!;
         tick.ReportProgress(1, 2);
 
         // A throw would put the path of this file into the kept stack trace.
         if (replica == Faulty && tick.Time.Second % 5 == 0) return Task.FromException(new InvalidOperationException(Failure));
-        Books books = services.GetRequiredService<Books>();
-        return books.Database.ExecuteOnceAsync(
-            tick, async token => await books.AddAsync(new Invoice(0, tick.Time, replica), token), lost);
+        return books.AddAsync(new Invoice(0, tick.Time, replica), lost).AsTask();
     }
 
-    private static async Task ServeAsync(
-        IServiceProvider services, Partition tenant, Leadership leadership, CancellationToken lost)
+    private static async Task ServeAsync(Books books, string tenant, CancellationToken lost)
     {
-        Books books = services.GetRequiredService<Books>();
-        string replica = leadership.Token.Holder!;
-        books.Add(new TenantStart(0, tenant.Name, leadership.Token.Number, replica));
+        FencingToken token = Leadership.Current!.Token;
+        books.Add(new TenantStart(0, tenant, token.Number, token.Holder!));
         await books.SaveChangesAsync(lost);
-        if (replica == Faulty && tenant.Name == "west") throw new InvalidOperationException(Failure);
-        await Task.Delay(Timeout.Infinite, lost);
+        if (token.Holder == Faulty && tenant == "west") throw new InvalidOperationException(Failure);
     }
 
     internal sealed class Books(DbContextOptions<Books> options) : DbContext(options)
