@@ -38,11 +38,11 @@ public sealed class BuildTimeDocumentTests
     internal static async Task<int> RunServiceAsync(string[] arguments)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(arguments);
-        builder.Services.AddOpenApi().AddLeaderElection("shop")
-            .UseLocal(local => local.Directory = Path.GetFullPath("elections"))
-            .WithFence(_ => new VisibleFence())
-            .RunAtStartup("migrate", (_, token) => File.WriteAllTextAsync("migrated", "", token))
-            .RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
+        builder.Services.AddOpenApi().AddTenure("shop")
+            .WithoutDatabase(election => election.UseLocal(local => local.Directory = Path.GetFullPath("elections")))
+            .RunAtStartup<IServiceProvider>("migrate", (_, token) => File.WriteAllTextAsync("migrated", "", token))
+            .RunWhileLeader<IServiceProvider>("shop", (_, lost) => Task.Delay(Timeout.Infinite, lost))
+            .WithFence("shop", _ => new VisibleFence());
         await using WebApplication app = builder.Build();
         app.MapTenure().AllowAnonymous();
         if (builder.Configuration[RunsStepsEarly] == "yes") await app.RunStartupStepsAsync();

@@ -19,8 +19,8 @@ public sealed class ReadinessTests
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Logging.ClearProviders();
-        builder.Services.AddTenureDiagnostics().AddJobs("shop").UseInMemory()
-            .Add("mail", Schedule.Never, (_, _, _, _) => throw new FormatException());
+        builder.Services.AddTenure("shop").WithoutDatabase(election => election.UseInMemory())
+            .AddJob<IServiceProvider>("mail", Schedule.Never, (_, _) => throw new FormatException(), job => job.Attempts = 1);
         await using WebApplication app = builder.Build();
         HealthCheckOptions all = new(), ready = new() { Predicate = check => !check.Tags.Contains("tenure") };
         all.ResultStatusCodes[HealthStatus.Degraded] = ready.ResultStatusCodes[HealthStatus.Degraded] = 503;
@@ -28,10 +28,10 @@ public sealed class ReadinessTests
         app.MapHealthChecks("/ready", ready);
         await app.StartAsync();
         using HttpClient client = new() { BaseAddress = app.Address() };
-        ScheduledJob job = app.Services.GetRequiredService<ScheduledJob>();
-        await Eventually.IsTrueAsync("the job exists", async token => await job.GetStatusAsync(token) is not null);
+        ScheduledJob mail = app.Services.GetRequiredService<ScheduledJob>();
+        await Eventually.IsTrueAsync("the job exists", async token => await mail.GetStatusAsync(token) is not null);
 
-        await job.RunNowAsync();
+        await mail.RunNowAsync();
 
         await Eventually.IsTrueAsync("the set is degraded", async token => !(await client.GetAsync("all", token)).IsSuccessStatusCode);
         (await client.GetAsync("ready")).StatusCode.ShouldBe(HttpStatusCode.OK);

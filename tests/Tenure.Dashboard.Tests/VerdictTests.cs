@@ -28,20 +28,22 @@ public sealed class VerdictTests
             LeaderElection election = Candidates.Create(cluster, name, Leader, Eventually.ProcessDeadline);
             leaders.Add(election);
             _ = await election.CampaignAsync();
-            await election.OpenRecord(ScheduleFormat.Key).TryWriteAsync(ScheduleFormat.Write(state), expected: null, default);
+            byte[] content = ScheduleFormat.Write(state with { Set = ApplicationOf(name) });
+            await election.OpenRecord(ScheduleFormat.Key).TryWriteAsync(content, expected: null, default);
         }
 
         await using Replica replica = await Replica.StartAsync(builder =>
         {
             foreach ((string name, _, _) in jobs)
             {
-                builder.Services.AddLeaderElection(name).UseEtcd(cluster.Endpoints.Split(',')).RunOnSchedule(LeapDay, Replica.Succeed);
-                builder.Services.AddHealthChecks().AddLeaderElection(name);
+                builder.Services.AddTenure(ApplicationOf(name))
+                    .WithoutDatabase(election => election.UseEtcd(cluster.Endpoints.Split(',')))
+                    .AddJob<IServiceProvider>(name, LeapDay, Replica.Succeed, job => job.Attempts = 1);
             }
         });
         HealthCheckService checks = replica.App.Services.GetRequiredService<HealthCheckService>();
         await Eventually.IsTrueAsync("the records are read", async token =>
-            (await checks.CheckHealthAsync(token)).Entries.Values.All(entry => entry.Data.ContainsKey("lastTick")));
+            (await checks.CheckHealthAsync(token)).Entries.Values.All(entry => entry.Data.GetValueOrDefault("unread") is 0));
         HealthReport health = await checks.CheckHealthAsync();
         JsonElement page = await replica.GetWithoutOutageAsync("state");
         using HttpClient http = new() { BaseAddress = new Uri(cluster.Members[0].ClientUrl) };
@@ -50,25 +52,32 @@ public sealed class VerdictTests
         list.ShouldSucceed();
 
         string[] expected = [.. jobs.Select(job => Line(job.Name, job.Verdict))];
-        health.Entries.Values.Select(OfHealth).ShouldBe(expected, ignoreOrder: true, "health");
+        foreach ((string name, _, string verdict) in jobs)
+            ProblemsOf(HealthOf(name)).ShouldBe(verdict is "running" or "unknown" ? "" : verdict, $"the health of '{name}'");
         string[] mostSerious = [.. expected.Select(line => line.Split(',')[0])];
         RowsOf(page).Select(OfPage).ShouldBe(mostSerious, ignoreOrder: true, "the application's page");
         RowsOf(server).Select(OfPage).ShouldBe(mostSerious, ignoreOrder: true, "the server's page");
         JsonElement.Parse(list.Text).GetProperty("jobs").EnumerateArray().Select(OfCommand)
             .ShouldBe(expected, ignoreOrder: true, "the command");
 
+        // An application counts from its memory, which has no leaders. So only its rows can tell an abandoned run.
+        server.GetProperty("jobs").GetProperty("running").GetInt32().ShouldBe(1);
         JsonElement[] pages = [page, server];
-        foreach (JsonElement state in pages) state.GetProperty("jobs").GetProperty("running").GetInt32().ShouldBe(1);
 
-        // Each view names the cause, and mentions a conflict that is no problem yet.
+        // Each view names the cause. Those of a single job also mention a conflict that is no problem yet.
         foreach ((string job, string words) in new[] { ("deploying", Rival), ("retrying", "RetryUntilNextTick"), ("skipping", "in time") })
         {
-            health.Entries.Values.Single(entry => job.Equals(entry.Data["election"])).Description!.ShouldContain(words);
+            if (job != "deploying") HealthOf(job).Description!.ShouldContain(words);
             foreach (JsonElement row in pages.Select(state => RowsOf(state).Single(row => $"{row.GetProperty("name")}" == job)))
                 $"{row.GetProperty("note")}".ShouldContain(words);
             (await TenureCommand.RunAsync("schedule", job, "--endpoints", cluster.Endpoints)).Text.ShouldContain(words);
         }
+
+        HealthReportEntry HealthOf(string job) => health.Entries[$"jobs-{ApplicationOf(job)}"];
     }
+
+    /// <summary>Each job has an application of its own, and so a health check.</summary>
+    private static string ApplicationOf(string job) => $"of-{job}";
 
     private static (string Name, ScheduleState State, string Verdict)[] Jobs(long now)
     {
@@ -98,11 +107,8 @@ public sealed class VerdictTests
 
     private static JsonElement.ArrayEnumerator RowsOf(JsonElement state) => state.GetProperty("jobs").GetProperty("rows").EnumerateArray();
 
-    private static string OfHealth(HealthReportEntry entry) => Line(
-        entry.Data["election"],
-        $"{entry.Data.GetValueOrDefault("problems")}".Replace("job_", "", StringComparison.Ordinal)
-            .Replace("_", "", StringComparison.Ordinal),
-        RunOf(entry.Data["lastResult"], entry.Description!.Contains("unknown: its leadership has ended", StringComparison.Ordinal)));
+    private static string ProblemsOf(HealthReportEntry entry) => $"{entry.Data.GetValueOrDefault("problems")}"
+        .Replace("job_", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal);
 
     private static string OfPage(JsonElement row) => Line(
         row.GetProperty("name"),

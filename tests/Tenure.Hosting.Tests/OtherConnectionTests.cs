@@ -143,7 +143,8 @@ public sealed class OtherConnectionTests
     public async Task A_job_set_does_not_make_the_only_election_ambiguous()
     {
         await using TestHost host = new();
-        host.Builder.Services.UseInMemoryElections().AddJobs("shop");
+        host.Builder.Services.UseInMemoryElections().AddTenure("shop").WithoutDatabase(election => election.UseInMemory())
+            .AddJob<IServiceProvider>("cleanup", Schedule.Never, (_, _) => Task.CompletedTask);
 
         host.Services.GetRequiredService<ILeaderElection>().Name.ShouldBe(host.Election.Name);
     }

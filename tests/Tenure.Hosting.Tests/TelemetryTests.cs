@@ -83,7 +83,8 @@ public sealed class TelemetryTests
         builder.Services.UseInMemoryElections().AddTenureDiagnostics().AddTenureDiagnostics();
         foreach (string name in new[] { "outbox", "Outbox", "own" })
             builder.Services.AddLeaderElection(name).RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
-        builder.Services.AddJobs("shop").Add("report", "30 2 * * *", (_, _, _, _) => Task.CompletedTask);
+        builder.Services.AddTenure("shop").WithoutDatabase(election => election.UseInMemory())
+            .AddJob<IServiceProvider>("report", "30 2 * * *", (_, _) => Task.CompletedTask);
         builder.Services.AddHealthChecks().AddLeaderElection("own", tags: ["ready"]);
         using IHost host = builder.Build();
         await host.StartAsync();
@@ -123,7 +124,7 @@ public sealed class TelemetryTests
         await runs.Task.WaitAsync(Eventually.Deadline);
         await loop.Value;
 
-        spans.Recorded.Select(span => span.DisplayName).ShouldBe(["after the read"]);
+        spans.Recorded.Where(span => span.Source == own).Select(span => span.DisplayName).ShouldBe(["after the read"]);
         await host.StopAsync();
     }
 
@@ -291,9 +292,11 @@ public sealed class TelemetryTests
         private void AddWorks(IServiceCollection services, string candidate, int number)
         {
             Prepare(services.AddLeaderElection($"relay{number}")).RunWhileLeader((_, lost) => RunAsync($"relay{number}", lost));
-            Prepare(services.AddLeaderElection($"nightly{number}")).RunOnSchedule("0 0 29 2 *", NothingAsync);
-            Prepare(services.AddJobs($"jobs{number}", set => set.SourceInterval = Often)).AddForEach(
-                $"statement{number}", async (scope, _) => [new NamedSchedule(await ReadAsync(scope), "0 0 29 2 *")], NothingAsync);
+            services.AddTenure($"jobs{number}").WithoutDatabase(election => Prepare(election))
+                .Configure(options => options.ConfigureJobSet(set => set.SourceInterval = Often))
+                .AddJob<IServiceProvider>($"nightly{number}", "0 0 29 2 *", (_, _) => Task.CompletedTask)
+                .UseTenants<IServiceProvider>(async (scope, _) => [await ReadAsync(scope)])
+                .AddTenantJob<IServiceProvider>($"statement{number}", "0 0 29 2 *", (_, _, _) => Task.CompletedTask);
             Prepare(services.AddLeaderElection($"tenants{number}")).RunForEachName(
                 async (scope, _) => [await ReadAsync(scope)],
                 (_, _, _, lost) => RunAsync($"tenant{number}", lost),
@@ -305,9 +308,6 @@ public sealed class TelemetryTests
                 return election.Configure(TestHost.Sturdy).Configure(options => options.CandidateId = candidate);
             }
         }
-
-        private static Task NothingAsync(IServiceProvider scope, Tick tick, Leadership leadership, CancellationToken lost) =>
-            Task.CompletedTask;
 
         private Task RunAsync(string work, CancellationToken lost)
         {

@@ -57,16 +57,16 @@ public sealed class PermissionTests : ElectionTestBase
         string row = File.ReadLines(Path.Combine(SourceTree.Root, "docs", "reference", "permissions.md"))
             .Single(line => line.StartsWith("| a [startup step]", StringComparison.Ordinal));
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddLeaderElection("report")
-            .UseKubernetes(kubernetes => kubernetes.KubeConfig = server.KubeConfig)
-            .RunAtStartup("schema", (_, _) => Task.CompletedTask, version: "1");
+        builder.Services.AddTenure("report")
+            .WithoutDatabase(election => election.UseKubernetes(kubernetes => kubernetes.KubeConfig = server.KubeConfig))
+            .RunAtStartup<IServiceProvider>("schema", (_, _) => Task.CompletedTask, step => step.Version = "1");
         using IHost host = builder.Build();
 
         await host.RunStartupStepsAsync();
 
         lock (server.Asked)
         {
-            server.Asked.Select(request => request.Split(' ')[1]).Except(["", "report"])
+            server.Asked.Select(request => request.Split(' ')[1]).Except(["", "report", "tenure.tenure-record.applications"])
                 .ShouldBe(row.Split('`').Where(word => word.StartsWith("report.", StringComparison.Ordinal)), ignoreOrder: true);
         }
     }

@@ -76,7 +76,9 @@ public sealed class TenantTests(ITestOutputHelper output) : IAsyncLifetime
             "report", new() { KubeConfig = _account, Namespace = "reports", AttemptTimeout = Eventually.Deadline });
         for (int record = 0; record < Tenants; record++)
             await election.OpenRecord($"output-{record}").TryWriteAsync(new byte[100_000], expected: null, default);
-        await StartReplicaAsync("a", jobs => jobs.Add("statement", "@yearly", RunAsync)); // Its name is on the second page.
+
+        // The job's name is on the second page.
+        await StartReplicaAsync("a", shop => shop.AddJob<IServiceProvider>("statement", "@yearly", (_, tick, _) => RunAsync(tick)));
 
         await Eventually.IsTrueAsync("the job is listed", async token => await ScheduledJob.ListAsync(election, token) is [_]);
 
@@ -112,31 +114,27 @@ public sealed class TenantTests(ITestOutputHelper output) : IAsyncLifetime
         return server;
     }
 
-    private Task StartReplicaAsync(string id, Action<LeaderElectionBuilder> addJobs)
+    private Task StartReplicaAsync(string id, Action<TenureBuilder> addJobs)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(_log);
-        builder.Services.AddHealthChecks().AddJobs("shop");
-        addJobs(builder.Services.AddJobs("shop")
+        addJobs(builder.Services.AddTenure("shop").WithoutDatabase(election => election
             .Configure(options => options.CandidateId = id)
-            .UseKubernetes(kubernetes => (kubernetes.KubeConfig, kubernetes.Namespace) = (_account, "reports")));
+            .UseKubernetes(kubernetes => (kubernetes.KubeConfig, kubernetes.Namespace) = (_account, "reports"))));
         _replicas.Add(builder.Build());
         return _replicas[^1].StartAsync();
     }
 
-    private void AddTenants(LeaderElectionBuilder jobs)
-    {
-        IEnumerable<NamedSchedule> tenants =
-            [.. Enumerable.Range(0, Tenants).Select(tenant => new NamedSchedule($"tenant-{tenant}", $"*/{Period.Seconds} * * * * *"))];
-        jobs.AddForEach("statement", (_, _) => Task.FromResult(tenants), RunAsync, job =>
+    private void AddTenants(TenureBuilder shop) => shop
+        .UseTenants<IServiceProvider>((_, _) => Task.FromResult(Enumerable.Range(0, Tenants).Select(tenant => $"tenant-{tenant}")))
+        .AddTenantJob<IServiceProvider>("statement", $"*/{Period.Seconds} * * * * *", (_, _, tick, _) => RunAsync(tick), job =>
         {
             job.Missed = MissedTicks.All;
             job.Attempts = 3;
             job.RetryDelay = TimeSpan.FromSeconds(1);
         });
-    }
 
-    private Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    private Task RunAsync(Tick tick)
     {
         _runs.Enqueue((tick, DateTimeOffset.UtcNow));
         return Task.CompletedTask;

@@ -17,7 +17,7 @@ internal static class Scenarios
         FencingToken former = FencingToken.Parse(await leader.ReadAsync("wrote "));
         await leader.ReadAsync("ran the job");
         await using ChildProcess standby = await second.StartAsync(Machine.Service, [.. replica, $"{former}"]);
-        await standby.ReadAsync("ready for a fast takeover");
+        await standby.ReadAsync($"'{election}': ready for a fast takeover");
 
         first.Send(leader, Signal.Kill);
 
@@ -73,7 +73,7 @@ internal static class Scenarios
     public static async Task<string> ProvisionAsync(PostgresServer database)
     {
         string election = $"report_{Guid.NewGuid():N}";
-        await database.AskAsync(new SqlFence(election).ProvisionScript(SqlDialect.PostgreSql));
+        await database.AskAsync(new TenureTables { Fences = [election] }.Script(SqlDialect.PostgreSql));
         await database.AskAsync($"CREATE TABLE {election} (token bigint)");
         return election;
     }

@@ -30,14 +30,14 @@ public sealed class JobSetTableTests(SharedPostgres shared) : PostgresTestBase(s
     private IHost NewHost(string? fenceTable)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddJobs("shop")
-            .UsePostgres(postgres =>
+        builder.Services.AddTenure("shop")
+            .WithoutDatabase(election => election.UsePostgres(postgres =>
             {
                 postgres.ConnectionString = ConnectionString;
                 postgres.FenceTable = fenceTable;
                 postgres.AttemptTimeout = Deadline / 2;
-            })
-            .Add("report", Schedule.Never, (_, _, leadership, _) => Task.FromResult(_token = leadership.Token.Number));
+            }))
+            .AddJob<IServiceProvider>("report", Schedule.Never, (_, _) => Task.FromResult(_token = Leadership.Current!.Token.Number));
         return Own(builder.Build());
     }
 

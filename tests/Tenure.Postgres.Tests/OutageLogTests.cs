@@ -10,7 +10,7 @@ namespace Tenure.Postgres.Tests;
 [Trait("Category", "All")]
 public sealed class OutageLogTests(ITestOutputHelper output) : ElectionTestBase
 {
-    private const int Jobs = 36;
+    private const int Leaders = 36;
 
     private static readonly HashSet<string?> Failures =
     [
@@ -19,7 +19,7 @@ public sealed class OutageLogTests(ITestOutputHelper output) : ElectionTestBase
     ];
 
     [SkippableFact]
-    public async Task An_outage_of_one_lease_logs_each_loss_and_fewer_failures_than_there_are_jobs()
+    public async Task An_outage_of_one_lease_logs_each_loss_and_fewer_failures_than_there_are_leaders()
     {
         TimeSpan lease = TimeSpan.FromSeconds(TestRun.Choose(usual: 3, inLongRun: 10));
         await using PostgresServer server = await PostgresServer.StartAsync();
@@ -27,16 +27,16 @@ public sealed class OutageLogTests(ITestOutputHelper output) : ElectionTestBase
         int linesBeforeOutage = 0;
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton<ILoggerFactory>(events);
-        for (int job = 0; job < Jobs; job++)
+        for (int number = 0; number < Leaders; number++)
         {
-            builder.Services.AddLeaderElection($"job-{job}", options => options.LeaseDuration = lease)
+            builder.Services.AddLeaderElection($"relay-{number}", options => options.LeaseDuration = lease)
                 .UsePostgres(server.ConnectionString)
-                .RunOnSchedule("@yearly", (_, _, _, _) => Task.CompletedTask);
+                .RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
         }
 
         using IHost host = builder.Build();
         await host.StartAsync();
-        await LoggedForAllAsync("JobClaimed");
+        await LoggedForAllAsync("Elected");
         linesBeforeOutage = events.Lines.Count();
 
         await server.KillAsync();
@@ -44,17 +44,17 @@ public sealed class OutageLogTests(ITestOutputHelper output) : ElectionTestBase
         await LoggedForAllAsync("Lost");
         await UntilAsync("the outage has lasted for a lease", () => Task.FromResult(outage.Elapsed >= lease));
         await server.ServeAsync();
-        await LoggedForAllAsync("JobClaimed");
+        await LoggedForAllAsync("Elected");
 
         string?[] lines = [.. Names()];
         await host.StopAsync();
         output.WriteLine($"{lines.Length} lines: {string.Join(", ", lines.CountBy(name => name!))}");
         lines.ShouldContain("RenewalFailed");
-        lines.Count(Failures.Contains).ShouldBeLessThan(Jobs);
+        lines.Count(Failures.Contains).ShouldBeLessThan(Leaders);
 
         IEnumerable<string?> Names() => events.Lines.Skip(linesBeforeOutage).Select(line => line.Event.Name);
 
         Task LoggedForAllAsync(string name) =>
-            UntilAsync(name, () => Task.FromResult(Names().Count(each => each == name) >= Jobs));
+            UntilAsync(name, () => Task.FromResult(Names().Count(each => each == name) >= Leaders));
     }
 }

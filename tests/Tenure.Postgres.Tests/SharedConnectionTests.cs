@@ -74,18 +74,16 @@ public sealed class SharedConnectionTests(SharedPostgres shared, ITestOutputHelp
     {
         using Relay relay = new(Server.Port);
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        for (int job = 0; job < Elections; job++)
-        {
-            builder.Services.AddLeaderElection($"job-{job}", options => options.LeaseDuration = Deadline * 2)
-                .UsePostgres(postgres => (postgres.ConnectionString, postgres.PollInterval, postgres.AttemptTimeout) =
-                    ($"{ConnectionString};Port={relay.Port}", PollInterval, Deadline))
-                .RunOnSchedule("@yearly", (_, _, _, _) => Task.CompletedTask);
-        }
+        TenureBuilder shop = builder.Services.AddTenure("shop").WithoutDatabase(election => election
+            .Configure(options => options.LeaseDuration = Deadline * 2)
+            .UsePostgres(postgres => (postgres.ConnectionString, postgres.PollInterval, postgres.AttemptTimeout) =
+                ($"{ConnectionString};Port={relay.Port}", PollInterval, Deadline)));
+        for (int job = 0; job < Elections; job++) shop.AddJob<IServiceProvider>($"job-{job}", "@yearly", (_, _) => Task.CompletedTask);
 
         IHost host = Own(builder.Build());
         await host.StartAsync();
         foreach (ScheduledJob job in host.Services.GetKeyedServices<ScheduledJob>(KeyedService.AnyKey))
-            await UntilAsync("the job has a leader", async () => await job.GetStatusAsync() is not null);
+            await UntilAsync("the job is stored", async () => await job.GetStatusAsync() is not null);
 
         (await StatementsPerPollAsync(relay)).ShouldBeLessThan(Elections / 2);
         await UntilAsync("two to four connections", async () => await SessionsAsync("count(*)") is >= 2L and <= 4L);

@@ -12,11 +12,11 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
     private readonly int _exitCode = Environment.ExitCode;
     private int _runs;
 
-    public enum Kind { Leader, Job, Set, Group, SetOfDisabledJobs, SetWithEmptySource, GroupWithFailingSource }
+    public enum Kind { Leader, Set, Group, SetOfDisabledJobs, SetWithEmptySource, GroupWithFailingSource }
 
     public enum Mistake { WrongPassword, MissingDatabase, MayNotCreateTables, MayNotRead, MayOnlyRead, MayOnlyReadLeases }
 
-    public static TheoryData<Kind> WorkingKinds => [Kind.Leader, Kind.Job, Kind.Set, Kind.Group];
+    public static TheoryData<Kind> WorkingKinds => [Kind.Leader, Kind.Set, Kind.Group];
 
     public static TheoryData<Kind, Mistake> Refusals
     {
@@ -27,7 +27,7 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
                 { Kind.SetOfDisabledJobs, Mistake.WrongPassword },
                 { Kind.GroupWithFailingSource, Mistake.WrongPassword },
             };
-            foreach (Kind kind in new[] { Kind.Leader, Kind.Job, Kind.Set, Kind.Group, Kind.SetWithEmptySource })
+            foreach (Kind kind in new[] { Kind.Leader, Kind.Set, Kind.Group, Kind.SetWithEmptySource })
             {
                 foreach (Mistake mistake in Enum.GetValues<Mistake>()) rows.Add(kind, mistake);
             }
@@ -69,8 +69,7 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
 
     /// <summary>As in a rolling deployment, a replica with all permissions is already at work.</summary>
     [SkippableTheory]
-    [InlineData(Kind.Job, "ALL")]
-    [InlineData(Kind.Job, "INSERT, UPDATE")]
+    [InlineData(Kind.Set, "ALL")]
     [InlineData(Kind.Set, "INSERT, UPDATE")]
     [InlineData(Kind.Group, "INSERT, UPDATE")]
     public async Task A_refusal_of_only_the_records_stops_the_host(Kind kind, string revoked)
@@ -187,15 +186,14 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
     private async Task<IHost> StartAsync(Kind kind, string connection, Action<LeaderElectionOptions>? configure = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        Add(builder.Services, kind)
+        Add(builder.Services, kind, election => election
             .Configure(Sturdy + (options => options.RetryDelay = TimeSpan.FromMilliseconds(500)) + configure)
             .UsePostgres(postgres =>
             {
                 postgres.ConnectionString = connection;
                 postgres.AttemptTimeout = Deadline / 2;
                 postgres.PollInterval = TimeSpan.FromMilliseconds(200);
-            });
-        builder.Services.AddTenureDiagnostics();
+            }));
         IHost host = Own(builder.Build());
 
         // The refusal can stop the host before its startup has ended.
@@ -203,21 +201,29 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
         return host;
     }
 
-    private LeaderElectionBuilder Add(IServiceCollection services, Kind kind) => kind switch
+    private void Add(IServiceCollection services, Kind kind, Func<LeaderElectionBuilder, LeaderElectionBuilder> connect)
     {
-        Kind.Leader => services.AddLeaderElection(Election).RunWhileLeader((_, _, lost) => WorkAsync(lost)),
-        Kind.Job => services.AddLeaderElection(Election).RunOnSchedule(EverySecond, TickAsync),
-        Kind.Set => services.AddJobs(Election).Add("other", "@daily", TickAsync).Add("report", EverySecond, TickAsync),
-        Kind.Group => services.AddLeaderElection(Election).RunForEachPartition(1, (_, _, _, lost) => WorkAsync(lost)),
-        Kind.SetOfDisabledJobs => services.AddJobs(Election).Add("report", EverySecond, TickAsync, job => job.Enabled = false),
-        Kind.SetWithEmptySource => services.AddJobs(Election)
-            .AddForEach("report", (_, _) => Task.FromResult<IEnumerable<NamedSchedule>>([]), TickAsync),
-        _ => services.AddLeaderElection(Election).RunForEachName(
-            (_, _) => throw new InvalidOperationException("The source has the same login."), (_, _, _, lost) => WorkAsync(lost)),
-    };
+        _ = kind switch
+        {
+            Kind.Leader => Candidate().RunWhileLeader((_, _, lost) => WorkAsync(lost)),
+            Kind.Set => Application()
+                .AddJob<IServiceProvider>("other", "@daily", TickAsync)
+                .AddJob<IServiceProvider>("report", EverySecond, TickAsync),
+            Kind.Group => Candidate().RunForEachPartition(1, (_, _, _, lost) => WorkAsync(lost)),
+            Kind.SetOfDisabledJobs => Application().AddJob<IServiceProvider>("report", EverySecond, TickAsync, job => job.Enabled = false),
+            Kind.SetWithEmptySource => Application()
+                .UseTenants<IServiceProvider>((_, _) => Task.FromResult<string[]>([]))
+                .AddTenantJob<IServiceProvider>("report", EverySecond, (scope, _, lost) => TickAsync(scope, lost)),
+            _ => (object)Candidate().RunForEachName(
+                (_, _) => throw new InvalidOperationException("The source has the same login."), (_, _, _, lost) => WorkAsync(lost)),
+        };
 
-    private Task TickAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
-        Task.FromResult(Interlocked.Increment(ref _runs));
+        LeaderElectionBuilder Candidate() => connect(services.AddLeaderElection(Election));
+
+        TenureBuilder Application() => services.AddTenure(Election).WithoutDatabase(election => connect(election));
+    }
+
+    private Task TickAsync(IServiceProvider services, CancellationToken lost) => Task.FromResult(Interlocked.Increment(ref _runs));
 
     private Task WorkAsync(CancellationToken lost)
     {

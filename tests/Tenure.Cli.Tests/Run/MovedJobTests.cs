@@ -43,11 +43,12 @@ public sealed class MovedJobTests : IDisposable
     private IHost BuildSet()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddJobs("shop").UseLocal(_job.Folder["elections"]).Add("report", Expression, (_, tick, _, _) =>
-        {
-            _ticksOfSet.Enqueue(tick.Time);
-            return Task.CompletedTask;
-        });
+        builder.Services.AddTenure("shop").WithoutDatabase(election => election.UseLocal(_job.Folder["elections"]))
+            .AddJob<IServiceProvider>("report", Expression, (_, tick, _) =>
+            {
+                _ticksOfSet.Enqueue(tick.Time);
+                return Task.CompletedTask;
+            });
         return builder.Build();
     }
 

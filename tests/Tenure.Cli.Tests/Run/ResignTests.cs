@@ -71,9 +71,10 @@ public sealed class ResignTests : IDisposable
         long resigned = TimeProvider.System.GetTimestamp();
         TaskCompletionSource<TimeSpan> ran = new(TaskCreationOptions.RunContinuationsAsynchronously);
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddLeaderElection("orders", options => options.LeaseDuration = lease)
-            .UseLocal(local => local.Directory = _orders.Folder["elections"])
-            .RunOnSchedule("@every 1s", (_, _, _, _) => Task.FromResult(ran.TrySetResult(TimeProvider.System.GetElapsedTime(resigned))));
+        builder.Services.AddTenure("shop")
+            .WithoutDatabase(election => election.UseLocal(_orders.Folder["elections"]).Configure(options => options.LeaseDuration = lease))
+            .AddJob<IServiceProvider>(
+                "orders", "@every 1s", (_, _) => Task.FromResult(ran.TrySetResult(TimeProvider.System.GetElapsedTime(resigned))));
         using IHost host = builder.Build();
 
         await host.StartAsync();

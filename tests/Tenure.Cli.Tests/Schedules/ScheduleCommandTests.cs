@@ -16,11 +16,7 @@ public sealed class ScheduleCommandTests : IDisposable
     [Fact]
     public async Task It_shows_and_controls_the_job_of_a_host()
     {
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.AddLeaderElection("report", options => options.CandidateId = "[red]web")
-            .UseLocal(_job.Folder["elections"])
-            .RunOnSchedule(ScheduledProcesses.Rarely, (_, _, _, _) => throw new TimeoutException(), job => job.TimeZone = "Asia/Tokyo");
-        using IHost host = builder.Build();
+        using IHost host = BuildHost(ScheduledProcesses.Rarely, new TimeoutException("late"));
         await host.StartAsync();
         await Eventually.HasAsync("the host has claimed the job", _job.Job.GetStatusAsync);
 
@@ -31,9 +27,10 @@ public sealed class ScheduleCommandTests : IDisposable
         CommandOutput reset = await _job.ScheduleAsync("--reset");
         await host.StopAsync();
 
-        (pause.Text, request.Text).ShouldBe(("'report' is paused", "'report' will run now on '[red]web'"));
+        pause.Text.ShouldBe("'report' is paused");
+        request.Text.ShouldBe("'report' will run when a replica of the set 'shop' has the job and is free");
         shown.Lines.ShouldContain("state     paused; --resume ends the pause");
-        shown.Lines[^1].ShouldEndWith("[red]web   failed: TimeoutException (manual)");
+        shown.Lines[^1].ShouldEndWith("[red]web   failed: TimeoutException: late (manual)");
         ((bool)resumed["paused"]!).ShouldBeFalse();
         ((string)resumed["nextTicks"]![0]!).ShouldEndWith("-02-28T15:00:00Z");
         ((string?)resumed["runs"]![0]!["result"]).ShouldBe("failed");
@@ -74,13 +71,9 @@ public sealed class ScheduleCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_renamed_job_keeps_its_leader_and_history_until_it_is_removed()
+    public async Task A_renamed_job_keeps_its_election_and_history_until_it_is_removed()
     {
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.AddLeaderElection("report", options => options.CandidateId = "web")
-            .UseLocal(_job.Folder["elections"])
-            .RunOnSchedule(Schedule.Never, (_, _, _, _) => throw new IOException("disk\n\e[2Jfull"), job => job.KeepErrorMessages = true);
-        using IHost host = builder.Build();
+        using IHost host = BuildHost(Schedule.Never, new IOException("disk\n\e[2Jfull"));
         await host.StartAsync();
         await host.Services.GetRequiredService<ScheduledJob>().RunNowAsync();
         await Eventually.HasAsync(
@@ -92,8 +85,7 @@ public sealed class ScheduleCommandTests : IDisposable
         await host.StopAsync();
         CommandOutput removed = await _job.ScheduleAsync("--remove", "--json");
 
-        shown.Lines.Take(2).ShouldBe(["job       sales", "election  report"]);
-        shown.Text.ShouldContain("leader    'web'");
+        shown.Lines.Take(3).ShouldBe(["job       sales", "election  report", "set       shop"]);
         shown.Lines[^1].ShouldEndWith("failed: IOException: disk \uFFFD[2Jfull (manual)");
         refused.ExitCode.ShouldBe(2);
         removed.Text.ShouldBe("""{"job":"sales","removed":true}""");
@@ -108,5 +100,14 @@ public sealed class ScheduleCommandTests : IDisposable
 
         (pause.ExitCode, pause.Text).ShouldBe((2, ""));
         pause.ErrorLines.ShouldHaveSingleItem().ShouldStartWith($"tenure: there is no job 'report' in {_job.Folder["elections"]}");
+    }
+
+    private IHost BuildHost(string schedule, Exception failure)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddTenure("shop")
+            .WithoutDatabase(election => election.UseLocal(_job.Folder["elections"]).Configure(options => options.CandidateId = "[red]web"))
+            .AddJob<IServiceProvider>("report", schedule, (_, _) => throw failure, job => (job.TimeZone, job.Attempts) = ("Asia/Tokyo", 1));
+        return builder.Build();
     }
 }

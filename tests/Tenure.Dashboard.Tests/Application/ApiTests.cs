@@ -13,7 +13,7 @@ public sealed class ApiTests
     {
         await using Replica replica = await Replica.StartAsync(builder =>
         {
-            builder.Services.AddEndpointsApiExplorer().AddJobs("shop").UseInMemory().Add("report", "0 0 29 2 *", Replica.Succeed);
+            builder.Services.AddEndpointsApiExplorer().AddShop().AddJob<IServiceProvider>("report", "0 0 29 2 *", Replica.Succeed);
             builder.Services.AddLeaderElection("orders").UseInMemory().ObserveGroup();
         });
         (string Path, object Body, string Response)[] cases =
@@ -45,16 +45,16 @@ public sealed class ApiTests
     public async Task A_replica_without_the_code_of_many_jobs_says_that_it_cannot_count_their_problems()
     {
         InMemoryElections store = new();
-        await using Replica worker = await Replica.StartAsync(builder => AddJobs(builder, count: 53));
-        await using Replica web = await Replica.StartAsync(builder => AddJobs(builder, count: 0));
-        await Eventually.IsTrueAsync("all are stored", async token => (await web.Jobs.ListJobsAsync(token)).Count == 53);
+        await using Replica worker = await Replica.StartAsync(builder => Add(builder, count: 54));
+        await using Replica web = await Replica.StartAsync(builder => Add(builder, count: 1));
+        await Eventually.IsTrueAsync("all are stored", async token => (await web.Jobs.ListJobsAsync(token)).Count == 54);
 
         (await web.GetAsync("state")).GetProperty("problems").GetRawText().ShouldContain("the problems of 3 of them");
 
-        void AddJobs(WebApplicationBuilder builder, int count)
+        void Add(WebApplicationBuilder builder, int count)
         {
-            LeaderElectionBuilder jobs = builder.Services.UseInMemoryElections(store).AddJobs("shop");
-            for (int job = 0; job < count; job++) jobs.Add($"job-{job}", Schedule.Never, Replica.Succeed);
+            TenureBuilder shop = builder.Services.UseInMemoryElections(store).AddShop();
+            for (int job = 0; job < count; job++) shop.AddJob<IServiceProvider>($"job-{job}", Schedule.Never, Replica.Succeed);
         }
     }
 
@@ -75,16 +75,17 @@ public sealed class ApiTests
         (await other.PostAsync("jobs/remove", new { name = "legacy" })).ShouldStartWith("404 ");
         (await replica.PostAsync("jobs/remove", new { name = "legacy" })).ShouldStartWith("409 Job 'legacy' is already removed");
 
-        Action<WebApplicationBuilder> SetWith(string set, string job) =>
-            builder => builder.Services.UseInMemoryElections(store).AddJobs(set).Add(job, Schedule.Never, Replica.Succeed);
+        Action<WebApplicationBuilder> SetWith(string set, string job) => builder => builder.Services.UseInMemoryElections(store)
+            .AddTenure(set).WithoutDatabase(election => election.UseInMemory())
+            .AddJob<IServiceProvider>(job, Schedule.Never, Replica.Succeed);
     }
 
     [Fact]
     public async Task A_late_write_of_a_job_is_listed_after_its_run()
     {
         TaskCompletionSource<FencingToken> ran = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddJobs("shop").UseInMemory()
-            .Add("report", Schedule.Never, (_, _, leadership, _) => Task.FromResult(ran.TrySetResult(leadership.Token))));
+        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddShop()
+            .AddJob<IServiceProvider>("report", Schedule.Never, (_, _) => Task.FromResult(ran.TrySetResult(Leadership.Current!.Token))));
         (await replica.PostAsync("jobs/run", new { name = "report" })).ShouldBe("204");
         FencingToken token = await ran.Task.WaitAsync(Eventually.Deadline);
         MemoryFence fence = new("report");
@@ -102,9 +103,10 @@ public sealed class ApiTests
     [InlineData("custom")]
     public async Task A_refusal_that_ends_a_run_is_listed_once(string kind)
     {
-        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddJobs("shop").UseInMemory()
-            .Add("report", Schedule.Never, (_, _, leadership, _) =>
+        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddShop()
+            .AddJob<IServiceProvider>("report", Schedule.Never, (_, _) =>
             {
+                Leadership leadership = Leadership.Current!;
                 FenceStatus status = new("report", FencingToken.Create("report", leadership.Token.Number + 1, "web-2"));
                 if (kind == "custom") status.ThrowIfRefused(leadership.Token);
                 throw new FenceRefusedException(FenceProblem.StaleToken, leadership.Token, status);

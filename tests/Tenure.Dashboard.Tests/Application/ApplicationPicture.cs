@@ -41,9 +41,9 @@ internal static class ApplicationPicture
 
         void Add(WebApplicationBuilder builder)
         {
-            LeaderElectionBuilder jobs = builder.Services.UseInMemoryElections(store).AddJobs("shop");
+            TenureBuilder shop = builder.Services.UseInMemoryElections(store).AddShop();
             foreach (var (name, expression, zone) in Schedules)
-                jobs.Add(name, expression, (_, _, _, _) => WorkAsync(name, round), job => job.TimeZone = zone);
+                shop.AddJob<IServiceProvider>(name, expression, (_, _) => WorkAsync(name, round), job => job.TimeZone = zone);
             builder.Services.AddLeaderElection("outbox").RunWhileLeader((_, _, lost) => Task.Delay(Timeout.Infinite, lost));
             builder.Services.AddLeaderElection("orders").RunForEachPartition(24, (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost));
         }

@@ -39,8 +39,8 @@ public sealed class AuthorizationTests
             builder =>
             {
                 builder.Services.AddAuthorizationBuilder().AddFallbackPolicy("all", policy => policy.RequireAuthenticatedUser());
-                builder.Services.AddJobs("shop").UseInMemory().Add("report", Schedule.Never, Replica.Succeed)
-                    .RunAtStartup("migrate", (_, _) => Task.FromResult(hasRun = true));
+                builder.Services.AddShop().AddJob<IServiceProvider>("report", Schedule.Never, Replica.Succeed)
+                    .RunAtStartup<IServiceProvider>("migrate", (_, _) => Task.FromResult(hasRun = true));
             },
             Unchosen[name]));
 
@@ -188,7 +188,7 @@ public sealed class AuthorizationTests
     }
 
     private static void AddJob(WebApplicationBuilder builder) =>
-        builder.Services.AddJobs("shop").UseInMemory().Add("report", Schedule.Never, Replica.Succeed);
+        builder.Services.AddShop().AddJob<IServiceProvider>("report", Schedule.Never, Replica.Succeed);
 
     private static async Task ShouldRefuseAsync(Replica replica, string? role)
     {

@@ -15,12 +15,12 @@ public sealed class BulkRerunTests
     {
         // More tenants than the page of a web replica reads, and than the catalog can announce by name.
         int count = TestRun.Choose(70, inLongRun: 1000);
-        IEnumerable<NamedSchedule> tenants = Enumerable.Range(0, count).Select(number => new NamedSchedule($"t{number}", Schedule.Never));
+        IEnumerable<string> tenants = Enumerable.Range(0, count).Select(number => $"t{number}");
         InMemoryElections store = new();
         await using Replica web = await Replica.StartAsync(builder => Add(builder, isEnabled: false));
         await using Replica worker = await Replica.StartAsync(builder => Add(builder, isEnabled: true), name: "worker-1");
         await Eventually.IsTrueAsync("all are stored", async token => (await web.Jobs.ListJobsAsync(token)).Count == count);
-        foreach (NamedSchedule tenant in tenants) await web.Jobs.GetJob("bill", tenant.Name).RunNowAsync();
+        foreach (string tenant in tenants) await web.Jobs.GetJob("bill", tenant).RunNowAsync();
         await web.Jobs.GetJob("bill", "t7").PauseAsync();
         object confirmed = await CountsAsync(web, ticks: count - 1, runs: count);
         await Eventually.IsTrueAsync("the headline has the worker's failures", async _ =>
@@ -34,15 +34,16 @@ public sealed class BulkRerunTests
         TicksOf(await PostAsync(web, "run-again", confirmed)).ShouldBe(0, "they have failed again since the count");
         web.Log.ShouldContain("Dashboard: 'ada' requested run-failed-ticks for 'the application'");
 
-        void Add(WebApplicationBuilder builder, bool isEnabled) => builder.Services.UseInMemoryElections(store).AddJobs("shop")
-            .ConfigureDefaults(job => job.Enabled = isEnabled).AddForEach("bill", (_, _) => Task.FromResult(tenants), Fail);
+        void Add(WebApplicationBuilder builder, bool isEnabled) => builder.Services.UseInMemoryElections(store).AddShop()
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult(tenants))
+            .AddTenantJob<IServiceProvider>("bill", Schedule.Never, (_, _, _) => Fail(), job => job.Enabled = isEnabled);
     }
 
     [Fact]
     public async Task A_job_takes_ten_ticks_at_a_time()
     {
         await using Replica replica = await Replica.StartAsync(
-            builder => builder.Services.AddLeaderElection("report").UseInMemory().RunOnSchedule("0 0 29 2 *", Fail));
+            builder => builder.Services.AddShop().AddJob<IServiceProvider>("report", "0 0 29 2 *", (_, _) => Fail()));
         ScheduledJob job = replica.App.Services.GetRequiredService<ScheduledJob>();
         await Eventually.HasAsync("the job is stored", job.GetStatusAsync);
         for (int failed = 1; failed <= 11; failed++)
@@ -81,6 +82,5 @@ public sealed class BulkRerunTests
         return new { failedUntil = count.GetProperty("failedUntil").GetInt64() };
     }
 
-    private Task Fail(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
-        throw new FormatException($"Run {Interlocked.Increment(ref _runs)} has failed");
+    private Task Fail() => throw new FormatException($"Run {Interlocked.Increment(ref _runs)} has failed");
 }

@@ -97,7 +97,7 @@ public sealed class DevelopmentAccessTests
         Replica.StartAsync(
             builder =>
             {
-                builder.Services.AddJobs("shop").UseInMemory().Add("report", Schedule.Never, Replica.Succeed);
+                builder.Services.AddShop().AddJob<IServiceProvider>("report", Schedule.Never, Replica.Succeed);
                 add?.Invoke(builder);
             },
             app =>

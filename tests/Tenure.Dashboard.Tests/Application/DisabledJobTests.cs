@@ -18,25 +18,22 @@ public sealed class DisabledJobTests
     public async Task Disabled_jobs_are_overdue_when_all_workers_are_dead_and_undeclared_ones_are_not()
     {
         await using (Replica worker =
-            await Replica.StartAsync(builder => Add(builder, isEnabled: true).Add("old", LeapDay, Replica.Succeed)))
+            await Replica.StartAsync(builder => Add(builder, isEnabled: true).AddJob<IServiceProvider>("old", LeapDay, Replica.Succeed)))
         {
             await Eventually.IsTrueAsync("the set is stored", async token => (await worker.Jobs.ListJobsAsync(token)).Count == 3);
-            ScheduledJob single = worker.App.Services.GetRequiredKeyedService<ScheduledJob>("backup");
-            await Eventually.HasAsync("the single job", single.GetStatusAsync);
         }
 
         await using Replica web = await Replica.StartAsync(builder =>
         {
             builder.Services.AddSingleton<TimeProvider>(new YearsLater());
             Add(builder, isEnabled: false);
-            builder.Services.AddHealthChecks().AddJobs("shop").AddLeaderElection("backup");
         });
 
         JsonElement jobs = (await web.GetWithoutOutageAsync("state?filter=problems")).GetProperty("jobs");
         jobs.GetProperty("rows").EnumerateArray()
             .Select(row => $"{row.GetProperty("name")} {row.GetProperty("problem")} {row.GetProperty("isEnabled")}")
-            .ShouldBe(["backup Overdue False", "report Overdue False", "bill:acme Overdue False"]);
-        (jobs.GetProperty("total").GetInt32(), jobs.GetProperty("problems").GetInt32()).ShouldBe((4, 3));
+            .ShouldBe(["report Overdue False", "bill:acme Overdue False"]);
+        (jobs.GetProperty("total").GetInt32(), jobs.GetProperty("problems").GetInt32()).ShouldBe((3, 2));
         (await web.App.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
     }
 
@@ -54,9 +51,8 @@ public sealed class DisabledJobTests
         foreach (string name in names) await WriteAsync(name, late);
         await using Replica web = await Replica.StartAsync(builder =>
         {
-            LeaderElectionBuilder set = builder.Services.AddJobs("shop").UseRecords((_, name) => _records.Open(name));
-            foreach (string name in names) set.Add(name, LeapDay, Replica.Succeed, job => job.Enabled = false);
-            builder.Services.AddHealthChecks().AddJobs("shop");
+            TenureBuilder shop = builder.Services.AddShop(election => election.UseRecords((_, name) => _records.Open(name)));
+            foreach (string name in names) shop.AddJob<IServiceProvider>(name, LeapDay, Replica.Succeed, job => job.Enabled = false);
         });
         HealthCheckService health = web.App.Services.GetRequiredService<HealthCheckService>();
         await CountsFailedTicksAsync(names.Length);
@@ -77,15 +73,11 @@ public sealed class DisabledJobTests
             count.Equals((await health.CheckHealthAsync(token)).Entries.Values.Single().Data.GetValueOrDefault("failedTicks")));
     }
 
-    private LeaderElectionBuilder Add(WebApplicationBuilder builder, bool isEnabled)
-    {
-        builder.Services.UseInMemoryElections(_store).AddLeaderElection("backup")
-            .RunOnSchedule(LeapDay, Replica.Succeed, job => job.Enabled = isEnabled);
-        IEnumerable<NamedSchedule> tenants = [new("acme", LeapDay)];
-        return builder.Services.AddJobs("shop").ConfigureDefaults(job => job.Enabled = isEnabled)
-            .Add("report", LeapDay, Replica.Succeed)
-            .AddForEach("bill", (_, _) => Task.FromResult(tenants), Replica.Succeed);
-    }
+    private TenureBuilder Add(WebApplicationBuilder builder, bool isEnabled) => builder.Services.UseInMemoryElections(_store).AddShop()
+        .Configure(options => options.ConfigureJobDefaults(job => job.Enabled = isEnabled))
+        .AddJob<IServiceProvider>("report", LeapDay, Replica.Succeed)
+        .UseTenants<IServiceProvider>((_, _) => Task.FromResult<string[]>(["acme"]))
+        .AddTenantJob<IServiceProvider>("bill", LeapDay, (_, _, _) => Task.CompletedTask);
 
     private async Task WriteAsync(string job, ScheduleState state)
     {

@@ -16,12 +16,13 @@ public sealed class HiddenOutputTests
     [Fact]
     public async Task Runs_and_problems_keep_only_their_types_and_kinds()
     {
-        await using Replica replica = await StartAsync(builder =>
-        {
-            NamedSchedule[] tenants = [new("acme", Schedule.Never), new("zeta", Secret)];
-            AddJobs(builder).AddForEach("bill", (_, _) => Task.FromResult(tenants.AsEnumerable()), Fail)
-                .AddForEach("mail", (_, _) => throw new FormatException(Secret), Fail);
-        });
+        Dictionary<string, Schedule> schedules = new() { ["zeta"] = new(Secret) };
+        await using Replica replica = await StartAsync(builder => Add(builder)
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult<string[]>(["acme", "zeta"]))
+            .AddTenantJob<IServiceProvider>("bill", Schedule.Never, (services, _, lost) => Fail(services, lost))
+            .UseTenantSchedules<IServiceProvider>("bill", (_, _) => Task.FromResult(schedules))
+            .AddJob<IServiceProvider>("mail", Schedule.Never, Fail)
+            .UseSchedule<IServiceProvider>("mail", (_, _) => throw new FormatException(Secret)));
         await Eventually.IsTrueAsync("the job is stored", async token => await Acme().GetStatusAsync(token) is not null);
         await Acme().RunNowAsync();
         await Eventually.IsTrueAsync(
@@ -40,7 +41,7 @@ public sealed class HiddenOutputTests
     {
         await using Replica replica = await StartAsync(builder =>
         {
-            AddJobs(builder).Add("report", Schedule.Never, Fail);
+            Add(builder).AddJob<IServiceProvider>("report", Schedule.Never, Fail);
             builder.Services.AddLeaderElection("outbox").UseRecords(Open).RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
             builder.Services.AddLeaderElection("orders").UseRecords(Open)
                 .RunForEachPartition(1, (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost));
@@ -64,7 +65,7 @@ public sealed class HiddenOutputTests
             Volatile.Write(ref _failureOf, name => isAffected(name) ? new LeaderElectionException(Secret, isTransient: false) : null);
     }
 
-    private static Task Fail(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    private static Task Fail(IServiceProvider services, CancellationToken lost)
     {
         services.GetRequiredService<ILogger<HiddenOutputTests>>().Log(LogLevel.Warning, default, Secret, null, (text, _) => text);
         throw new FormatException(Secret);
@@ -95,8 +96,8 @@ public sealed class HiddenOutputTests
         }
     }
 
-    private LeaderElectionBuilder AddJobs(WebApplicationBuilder builder) =>
-        builder.Services.AddJobs("shop").UseRecords(Open).ConfigureDefaults(job => (job.KeepOutput, job.Attempts) = (true, 1));
+    private TenureBuilder Add(WebApplicationBuilder builder) => builder.Services.AddShop(election => election.UseRecords(Open))
+        .Configure(options => options.ConfigureJobDefaults(job => job.KeepOutput = true));
 
     private IVersionedObject Open(IServiceProvider services, string name) =>
         new FailingRecord(_store.Open(name), () => Volatile.Read(ref _failureOf)(name));

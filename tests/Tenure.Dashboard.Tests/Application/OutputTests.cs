@@ -18,7 +18,7 @@ public sealed class OutputTests(Browser browser)
     {
         IBrowser chromium = await browser.StartAsync();
         InMemoryElections store = new();
-        IEnumerable<NamedSchedule> tenants = Enumerable.Range(10, 50).Select(number => new NamedSchedule($"t{number}", Schedule.Never));
+        IEnumerable<string> tenants = Enumerable.Range(10, 50).Select(number => $"t{number}");
         await using Replica a = await Replica.StartAsync(Add), b = await Replica.StartAsync(Add, name: "web-2");
         await using Replica c = await Replica.StartAsync(Add, name: "web-3");
         await using Replica proxy = await PageTests.StartProxyAsync(a, b, c);
@@ -27,7 +27,7 @@ public sealed class OutputTests(Browser browser)
         await Eventually.IsTrueAsync("all are stored", async token => (await a.Jobs.ListJobsAsync(token)).Count == 50);
         await open.PollAsync("#job-rows tr:only-child", "bill50 tenants");
         string columns = await PositionsOfColumnsAsync(open);
-        foreach (NamedSchedule tenant in tenants) await a.Jobs.GetJob("bill", tenant.Name).RunNowAsync();
+        foreach (string tenant in tenants) await a.Jobs.GetJob("bill", tenant).RunNowAsync();
         await open.PollAsync("#summary", "50 tenants need attention");
         await open.PollAsync("#job-rows .tenant", nameof(TimeoutException));
         await open.PollAsync("#job-rows .tenants time", " s ago");
@@ -54,8 +54,9 @@ public sealed class OutputTests(Browser browser)
         await open.PollAsync("#summary", "No problems");
         await open.PollAsync("#details", "3 replicas");
 
-        void Add(WebApplicationBuilder builder) => builder.Services.UseInMemoryElections(store).AddJobs("shop")
-            .ConfigureDefaults(job => job.KeepOutput = true).AddForEach("bill", (_, _) => Task.FromResult(tenants), Bill);
+        void Add(WebApplicationBuilder builder) => builder.Services.UseInMemoryElections(store).AddShop()
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult(tenants))
+            .AddTenantJob<IServiceProvider>("bill", Schedule.Never, (scope, _, tick, lost) => Bill(scope, tick, lost), KeepOutput);
     }
 
     [SkippableFact]
@@ -63,8 +64,8 @@ public sealed class OutputTests(Browser browser)
     {
         IBrowser chromium = await browser.StartAsync();
         using SemaphoreSlim step = new(0);
-        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddJobs("shop").UseInMemory()
-            .Add("import", Schedule.Never, ImportAsync, job => job.KeepOutput = true));
+        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddShop()
+            .AddJob<IServiceProvider>("import", Schedule.Never, ImportAsync, KeepOutput));
         await replica.Jobs.GetJob("import").RunNowAsync();
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
         await open.Page.ClickAsync("#job-rows a");
@@ -79,7 +80,7 @@ public sealed class OutputTests(Browser browser)
         await open.ShowsAsync(".log", "file 2");
         (await open.Page.EvaluateAsync<string>("() => getSelection().toString()")).ShouldContain("file 1");
 
-        async Task ImportAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+        async Task ImportAsync(IServiceProvider services, Tick tick, CancellationToken lost)
         {
             for (int file = 1; file <= 2; file++)
             {
@@ -96,7 +97,7 @@ public sealed class OutputTests(Browser browser)
     {
         IBrowser chromium = await browser.StartAsync();
         await using Replica replica = await Replica.StartAsync(
-            builder => builder.Services.AddJobs("shop").UseInMemory().Add("bill", Schedule.Never, Bill, job => job.KeepOutput = true),
+            builder => builder.Services.AddShop().AddJob<IServiceProvider>("bill", Schedule.Never, Bill, KeepOutput),
             app => app.MapTenure("/tenure", page => page.HideOutputAndMessages = true).RequireAuthorization("staff"));
         await replica.Jobs.GetJob("bill").RunNowAsync();
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
@@ -109,10 +110,12 @@ public sealed class OutputTests(Browser browser)
     private static Task<string> PositionsOfColumnsAsync(OpenPage open) => open.Page.EvaluateAsync<string>(
         "() => JSON.stringify([...document.querySelectorAll('#jobs thead th')].map(cell => cell.getBoundingClientRect()))");
 
+    private static void KeepOutput(ScheduleOptions job) => job.KeepOutput = true;
+
     private static void Log(IServiceProvider services, string line) =>
         services.GetRequiredService<ILogger<OutputTests>>().Log(LogLevel.Warning, default, line, exception: null, (text, _) => text);
 
-    private Task Bill(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    private Task Bill(IServiceProvider services, Tick tick, CancellationToken lost)
     {
         Log(services, Markup);
         if (!_isFixed && tick.ScheduleName == "t47") throw new TimeoutException();

@@ -52,8 +52,8 @@ public sealed class PageTests(Browser browser)
         a.Log.Concat(b.Log).Concat(c.Log).ShouldContain($"Dashboard: 'ada' requested run-again 2024-02-29T00:00:00+00:00 for '{Hostile}'");
 
         Task<Replica> StartAsync(string name) => Replica.StartAsync(
-            builder => builder.Services.UseInMemoryElections(store).AddJobs("shop")
-                .Add(Hostile, LeapDay, (_, tick, _, _) => FailOnce(tick), job => job.KeepErrorMessages = true),
+            builder => builder.Services.UseInMemoryElections(store).AddShop()
+                .AddJob<IServiceProvider>(Hostile, LeapDay, (_, tick, _) => FailOnce(tick)),
             name: name);
 
         Task FailOnce(Tick tick)
@@ -69,11 +69,12 @@ public sealed class PageTests(Browser browser)
     {
         IBrowser chromium = await browser.StartAsync();
         CountingStore store = new();
-        IEnumerable<NamedSchedule> tenants = Enumerable.Range(0, 10_000)
-            .Select(number => new NamedSchedule($"t{number:0000}", number == 5000 ? "<b>" : LeapDay));
-        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddJobs("shop")
-            .UseRecords((_, name) => store.Open(name))
-            .AddForEach("statement", (_, _) => Task.FromResult(tenants), (_, _, _, _) => throw new FormatException()));
+        Dictionary<string, Schedule> schedules = new() { ["t5000"] = new("<b>") };
+        await using Replica replica = await Replica.StartAsync(builder => builder.Services
+            .AddShop(election => election.UseRecords((_, name) => store.Open(name)))
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult(Enumerable.Range(0, 10_000).Select(number => $"t{number:0000}")))
+            .AddTenantJob<IServiceProvider>("statement", LeapDay, (_, _, _) => throw new FormatException())
+            .UseTenantSchedules<IServiceProvider>("statement", (_, _) => Task.FromResult(schedules)));
         await Eventually.IsTrueAsync("the jobs are stored", () => store.Writes >= 10_000);
         await replica.Jobs.GetJob("statement", "t9000").RunNowAsync();
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
@@ -83,8 +84,8 @@ public sealed class PageTests(Browser browser)
         await open.ShowsAsync("#job-rows .tenant", "t0017");
         await open.Page.GetByText("Show all 10,000 tenants").ClickAsync();
         await open.PollAsync("#job-rows tr:first-child", "statement:t9000");
-        await open.ShowsAsync("#job-rows tr:nth-child(2)", "statement:t5000Expression: '<b>'");
-        await open.ShowsAsync("#job-rows tr:nth-child(2)", "cannot run");
+        await open.ShowsAsync("#job-rows tr:nth-child(2)", "statement:t5000");
+        await open.ShowsAsync("#job-rows tr:nth-child(2)", "it keeps its last valid schedule, because '<b>'");
         await open.Page.ClickAsync("#next-jobs");
         await open.ShowsAsync("#job-range", "51 to 100 of 10,000");
         await open.ShowsAsync("#job-rows tr:first-child", "statement:t0048");
@@ -105,7 +106,7 @@ public sealed class PageTests(Browser browser)
 
     [SkippableFact]
     [Trait("Category", "Long")]
-    public async Task An_operator_controls_a_group_and_a_job_with_an_election_of_its_own()
+    public async Task An_operator_controls_a_group_and_a_job()
     {
         IBrowser chromium = await browser.StartAsync();
         InMemoryElections store = new();
@@ -118,7 +119,7 @@ public sealed class PageTests(Browser browser)
         await open.PollAsync(".owners tr", "web-1active6");
         await ActAsync(open, "Resume: web-2");
         await open.PollAsync(".owners tr", "web-2active3");
-        await open.PollAsync("#election-rows tr", "reportweb-");
+        await open.PollAsync("#election-rows tr", "relayweb-");
         await open.ShowsAsync("#no-refused", "None on the replicas that report");
         await ShouldBeAccessibleAsync(open);
 
@@ -130,8 +131,9 @@ public sealed class PageTests(Browser browser)
 
         void Add(WebApplicationBuilder builder)
         {
-            builder.Services.UseInMemoryElections(store).AddLeaderElection("report")
-                .RunOnSchedule(LeapDay, (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost));
+            builder.Services.UseInMemoryElections(store).AddShop()
+                .AddJob<IServiceProvider>("report", LeapDay, (_, lost) => Task.Delay(Timeout.Infinite, lost))
+                .RunWhileLeader<IServiceProvider>("relay", (_, lost) => Task.Delay(Timeout.Infinite, lost));
             builder.Services.AddLeaderElection("orders")
                 .RunForEachPartition(4, (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost), group => group.SettleTime = TimeSpan.Zero);
         }
@@ -143,7 +145,7 @@ public sealed class PageTests(Browser browser)
     {
         IBrowser chromium = await browser.StartAsync();
         await using Replica replica = await Replica.StartAsync(
-            builder => builder.Services.AddJobs("shop").UseInMemory().Add("sync", "@every 1s", Replica.Succeed));
+            builder => builder.Services.AddShop().AddJob<IServiceProvider>("sync", "@every 1s", Replica.Succeed));
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
         await open.Page.ClickAsync("#job-rows a");
 
@@ -165,7 +167,8 @@ public sealed class PageTests(Browser browser)
         IBrowser chromium = await browser.StartAsync();
         await using PostgresServer server = await PostgresServer.StartAsync();
         await using Replica replica = await Replica.StartAsync(
-            builder => builder.Services.AddJobs("shop").UsePostgres(server.ConnectionString).Add("report", LeapDay, Replica.Succeed),
+            builder => builder.Services.AddShop(election => election.UsePostgres(server.ConnectionString))
+                .AddJob<IServiceProvider>("report", LeapDay, Replica.Succeed),
             app => app.MapTenure("/tenure", page => page.ReadOnly = true).RequireAuthorization("staff"));
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
         await open.PollAsync("#job-rows td.good", "good");
@@ -189,8 +192,9 @@ public sealed class PageTests(Browser browser)
     {
         IBrowser chromium = await browser.StartAsync();
         string[] tenants = ["a", "b", Hostile];
-        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddJobs("shop").UseInMemory()
-            .AddForEach("bill", (_, _) => Task.FromResult(tenants.Select(name => new NamedSchedule(name, LeapDay))), Replica.Succeed));
+        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddShop()
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult(tenants))
+            .AddTenantJob<IServiceProvider>("bill", LeapDay, (_, _, _) => Task.CompletedTask));
         ScheduledJob job = replica.Jobs.GetJob("bill", Hostile);
         await Eventually.HasAsync("the job is stored", job.GetStatusAsync);
         tenants = ["a", "b"];

@@ -36,7 +36,7 @@ public sealed class PolicyServicesTests
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = environment });
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        builder.Services.AddRouting().AddJobs("shop").UseInMemory().Add("report", Schedule.Never, Replica.Succeed);
+        builder.Services.AddRouting().AddShop().AddJob<IServiceProvider>("report", Schedule.Never, Replica.Succeed);
         add(builder.Services);
         await using WebApplication app = builder.Build();
         protect(app.MapTenure());

@@ -53,7 +53,7 @@ internal sealed class Replica : IAsyncDisposable
 
     public JobSet Jobs => App.Services.GetRequiredService<JobSet>();
 
-    public static Task Succeed(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) => Task.CompletedTask;
+    public static Task Succeed(IServiceProvider services, CancellationToken lost) => Task.CompletedTask;
 
     public static async Task<Replica> StartAsync(
         Action<WebApplicationBuilder> add, Action<WebApplication>? map = null, string name = "web-1", string environment = "Production")

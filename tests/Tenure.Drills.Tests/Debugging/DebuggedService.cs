@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,7 +11,7 @@ namespace Tenure.Drills.Tests;
 /// <summary>A process in which each kind of work waits inside a fenced transaction, until a line of input lets it commit.</summary>
 internal static class DebuggedService
 {
-    public static readonly string[] Works = ["step", "leader", "tenant", "single", "set"];
+    public static readonly string[] Works = ["step", "leader", "tenant", "atomic", "set"];
 
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(5);
 
@@ -23,17 +24,17 @@ internal static class DebuggedService
     {
         // A step delays its host's other work, so it has a host of its own.
         HostApplicationBuilder first = CreateBuilder(args), second = CreateBuilder(args);
-        Fenced(first.Services.AddLeaderElection("step"))
-            .ExecuteOnceAtStartup("seed", "1", (connection, _, lost) => WriteAsync("step", connection, lost));
-        Fenced(second.Services.AddLeaderElection("leader"))
-            .RunWhileLeader((scope, leadership, lost) => LeadAsync("leader", scope, leadership, lost));
-        Fenced(second.Services.AddLeaderElection("tenant")).RunForEachName(
+        first.Services.AddTenure("step").ConfigureElections(election => Stored(election))
+            .SeedAtStartup<DbConnection>("seed", "1", (connection, lost) => WriteAsync("step", connection, lost));
+        Stored(second.Services.AddLeaderElection("leader")).WithSqlFence()
+            .RunWhileLeader((scope, _, lost) => LeadAsync("leader", scope, lost));
+        Stored(second.Services.AddLeaderElection("tenant")).WithSqlFence().RunForEachName(
             (_, _) => Task.FromResult<IEnumerable<string>>(["acme"]),
-            (scope, _, leadership, lost) => LeadAsync("tenant", scope, leadership, lost));
-        Fenced(second.Services.AddLeaderElection("single"))
-            .RunOnSchedule("@never", (scope, _, leadership, lost) => TickAsync("single", scope, leadership, lost), Configure);
-        Fenced(second.Services.AddJobs("set"))
-            .Add("job", "@never", (scope, _, leadership, lost) => TickAsync("set", scope, leadership, lost), Configure);
+            (scope, _, _, lost) => LeadAsync("tenant", scope, lost));
+        second.Services.AddTenure("set").ConfigureElections(election => Stored(election))
+            .Configure(options => options.ConfigureJobDefaults(Configure))
+            .AddAtomicJob<DbConnection>("atomic", "@never", (connection, lost) => WatchAsync(() => WriteAsync("atomic", connection, lost)))
+            .AddJob<IServiceProvider>("job", "@never", (scope, lost) => WatchAsync(() => CommitAsync("set", scope, lost)));
 
         using IHost steps = first.Build(), works = second.Build();
         Task running = Task.WhenAll(steps.RunAsync(), works.RunAsync());
@@ -48,19 +49,19 @@ internal static class DebuggedService
             job.Timeout = first.Configuration.GetValue<bool>("HasLimits") ? Limit : null;
         }
 
-        async Task TickAsync(string work, IServiceProvider scope, Leadership leadership, CancellationToken lost)
+        async Task WatchAsync(Func<Task> tick)
         {
-            using Watchdog? watchdog = first.Configuration.GetValue<bool>("HasLimits") ? leadership.StartWatchdog(Limit) : null;
-            await CommitAsync(work, scope, leadership, lost);
+            using Watchdog? watchdog = first.Configuration.GetValue<bool>("HasLimits") ? Leadership.Current!.StartWatchdog(Limit) : null;
+            await tick();
         }
 
-        LeaderElectionBuilder Fenced(LeaderElectionBuilder election) => (first.Configuration["Backend"]!.Split(' ') switch
+        LeaderElectionBuilder Stored(LeaderElectionBuilder election) => first.Configuration["Backend"]!.Split(' ') switch
         {
             ["local", var directory] => election.UseLocal(directory),
             ["redis", var address] => election.UseRedis(address),
             ["etcd", var address] => election.UseEtcd(address),
             _ => election.UsePostgres(),
-        }).WithSqlFence();
+        };
     }
 
     private static HostApplicationBuilder CreateBuilder(string[] args)
@@ -76,20 +77,24 @@ internal static class DebuggedService
         return builder;
     }
 
-    private static async Task LeadAsync(string work, IServiceProvider scope, Leadership leadership, CancellationToken lost)
+    private static async Task LeadAsync(string work, IServiceProvider scope, CancellationToken lost)
     {
-        await CommitAsync(work, scope, leadership, lost);
+        await CommitAsync(work, scope, lost);
         await Task.Delay(Timeout.Infinite, lost);
     }
 
-    private static Task CommitAsync(string work, IServiceProvider scope, Leadership leadership, CancellationToken lost) =>
+    private static Task CommitAsync(string work, IServiceProvider scope, CancellationToken lost) =>
         scope.GetRequiredKeyedService<SqlFence>(work).ExecuteAsync(
-            scope.GetRequiredService<DbDataSource>(), leadership.Token, (connection, _, _) => WriteAsync(work, connection, lost), lost);
+            scope.GetRequiredService<DbDataSource>(),
+            Leadership.Current!.Token,
+            (connection, _, _) => WriteAsync(work, connection, lost),
+            lost);
 
     private static async Task WriteAsync(string work, DbConnection connection, CancellationToken lost)
     {
-        await using NpgsqlCommand insert = new("INSERT INTO effect VALUES ($1)", (NpgsqlConnection)connection);
-        insert.Parameters.AddWithValue(Environment.ProcessId);
+        if (connection.State == ConnectionState.Closed) await connection.OpenAsync(lost);
+        await using DbCommand insert = connection.CreateCommand();
+        insert.CommandText = $"INSERT INTO effect VALUES ({Environment.ProcessId})";
         await insert.ExecuteNonQueryAsync(lost);
         Console.WriteLine($"began {work}");
         await Continued.Task.WaitAsync(lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -148,8 +148,8 @@ public sealed class DebuggingDrills : IAsyncLifetime
     {
         ChildProcess process = Start(settings);
         await BeginAsync(process, "step", "leader", "tenant");
-        await process.WriteLineAsync("single\njob");
-        await BeginAsync(process, "single", "set");
+        await process.WriteLineAsync("atomic\njob");
+        await BeginAsync(process, "atomic", "set");
         return process;
     }
 

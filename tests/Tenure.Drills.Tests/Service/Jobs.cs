@@ -1,6 +1,4 @@
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Infrastructure;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.Drills.Tests;
 
@@ -12,35 +10,22 @@ internal static class Jobs
 
     public const string Customer = "Jane Doe";
 
-    public static async Task<IEnumerable<NamedSchedule>> ReadSchedulesAsync(IServiceProvider services, CancellationToken cancellationToken)
+    public static async Task<Dictionary<string, Schedule>> ReadSchedulesAsync(Shop shop, CancellationToken cancellationToken)
     {
-        List<string> rows =
-            await DatabaseOf(services).SqlQuery<string>($"SELECT name || '|' || cron FROM tenant").ToListAsync(cancellationToken);
-        return rows.Select(row => row.Split('|')).Select(row => new NamedSchedule(row[0], row[1]));
+        List<string> rows = await shop.Database.SqlQuery<string>($"SELECT name || '|' || cron FROM tenant").ToListAsync(cancellationToken);
+        return rows.Select(row => row.Split('|')).ToDictionary(row => row[0], row => new Schedule(row[1]));
     }
 
-    public static Task BillAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    public static Task BillAsync(Shop shop, string tenant, Tick tick, CancellationToken lost) => tenant == FailingTenant
+        ? throw new InvalidOperationException($"The card of {Customer} was declined.")
+        : shop.Database.ExecuteSqlAsync(Effect(tick), lost);
+
+    public static async Task CleanUpAsync(Shop shop, Tick tick, CancellationToken lost)
     {
-        if (tick.Job == $"bill:{FailingTenant}") throw new InvalidOperationException($"The card of {Customer} was declined.");
-        DatabaseFacade database = DatabaseOf(services);
-        return database.ExecuteOnceAsync(tick, token => database.ExecuteSqlAsync(Effect(tick, leadership), token), lost);
+        await shop.Database.ExecuteSqlAsync($"DELETE FROM cart WHERE updated < {tick.Time.AddDays(-30)}", lost);
+        await shop.Database.ExecuteSqlAsync(Effect(tick), lost);
     }
 
-    public static Task CleanUpAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
-    {
-        DatabaseFacade database = DatabaseOf(services);
-        return database.ExecuteOnceAsync(
-            tick,
-            async token =>
-            {
-                await database.ExecuteSqlAsync($"DELETE FROM cart WHERE updated < {tick.Time.AddDays(-30)}", token);
-                await database.ExecuteSqlAsync(Effect(tick, leadership), token);
-            },
-            lost);
-    }
-
-    private static FormattableString Effect(Tick tick, Leadership leadership) =>
-        $"INSERT INTO effect VALUES ({tick.Job}, {tick.Time}, {leadership.Token.Holder})";
-
-    private static DatabaseFacade DatabaseOf(IServiceProvider services) => services.GetRequiredService<Shop>().Database;
+    private static FormattableString Effect(Tick tick) =>
+        $"INSERT INTO effect VALUES ({tick.Job}, {tick.Time}, {Leadership.Current!.Token.Holder})";
 }

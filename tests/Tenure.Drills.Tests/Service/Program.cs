@@ -43,7 +43,6 @@ internal static class Program
         services.AddDbContext<Shop>(options => options.UseNpgsql(settings["Database"]));
         services.ConfigureAll<LeaderElectionOptions>(election => election.CandidateId = id);
         services.ConfigureAll<LeaderElectionOptions>(election => election.CheckClock = settings.GetValue<bool>("CheckClock"));
-        services.AddTenureDiagnostics();
         if (settings.GetValue<bool>("IsGateway"))
         {
             Stored(services.AddLeaderElection("orders")).ObserveGroup().ServeOwnerEndpoints();
@@ -54,9 +53,14 @@ internal static class Program
         Fenced(services.AddLeaderElection("orders"))
             .RunForEachName<Heartbeat, Tenants>(group => group.NamesInterval = TenantInterval)
             .ServeOwnerEndpoints();
-        Fenced(services.AddJobs("shop", set => set.SourceInterval = TenantInterval))
-            .Add("cleanup", "@every 2s", Jobs.CleanUpAsync)
-            .AddForEach("bill", Jobs.ReadSchedulesAsync, Jobs.BillAsync, job => job.KeepErrorMessages = true);
+        services.AddTenure<Shop>("shop")
+            .ConfigureElections(election => Stored(election))
+            .Configure(options => options.ConfigureJobSet(set => set.SourceInterval = TenantInterval))
+            .Configure(options => options.ConfigureJobDefaults(job => (job.Attempts, job.Missed) = (1, MissedTicks.Latest)))
+            .AddAtomicJob<Shop>("cleanup", "@every 2s", Jobs.CleanUpAsync)
+            .UseTenants<Tenants>((tenants, token) => tenants.GetNamesAsync(token))
+            .AddAtomicTenantJob<Shop>("bill", Schedule.Never, Jobs.BillAsync)
+            .UseTenantSchedules<Shop>("bill", Jobs.ReadSchedulesAsync);
 
         LeaderElectionBuilder Fenced(LeaderElectionBuilder election) => Stored(election).FenceDbContext<Shop>();
 

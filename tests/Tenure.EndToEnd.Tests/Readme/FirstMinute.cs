@@ -19,17 +19,17 @@ public sealed class FirstMinute(ITestOutputHelper report)
 
         var builder = Host.CreateApplicationBuilder(args);
         builder.Services.AddFencedDirectory("reports");
-        builder.Services.AddLeaderElection("nightly-report")
-            .UseEtcd("http://127.0.0.1:2379")
-            .RunOnSchedule<NightlyReport>("30 2 * * *");
+        builder.Services.AddTenure("shop")
+            .WithoutDatabase(election => election.UseEtcd("http://127.0.0.1:2379"))
+            .AddJob<NightlyReport>("nightly-report", "30 2 * * *", (report, lost) => report.RunAsync(lost));
         await builder.Build().RunAsync();
 
-        sealed class NightlyReport(FencedDirectory reports) : IScheduledWork
+        sealed class NightlyReport(FencedDirectory reports)
         {
-            public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost)
+            public async Task RunAsync(CancellationToken lost)
             {
                 byte[] report = "day,total\n"u8.ToArray();
-                await reports.WriteAsync("result.csv", report, leadership.Token, lost);
+                await reports.WriteAsync("result.csv", report, Leadership.Current!.Token, lost);
             }
         }
         """;
@@ -51,7 +51,7 @@ public sealed class FirstMinute(ITestOutputHelper report)
         foreach (string script in scripts.Skip(1)) await user.TypeAsync("work", script);
         (await File.ReadAllTextAsync(user["work/reports/today.txt"])).ShouldNotBeEmpty();
 
-        await user.TypeAsync("work", "dotnet new worker\ndotnet add package Tenure\n");
+        await user.TypeAsync("work", "dotnet new worker\ndotnet add package Tenure.Etcd\n");
         await WriteProgramAsync(user, tenure);
         await user.TypeAsync("work", "dotnet build");
         await WorkerWritesAsync(user, tenure, "work", "dotnet", user["work/bin/Debug/net10.0/work.dll"]);
@@ -79,9 +79,11 @@ public sealed class FirstMinute(ITestOutputHelper report)
         Newcomer user, EtcdCompatibleCluster cluster, string folder, string program, params string[] arguments)
     {
         await using ChildProcess worker = ChildProcess.Start(program, arguments, user.Environment, user[folder]);
-        await worker.Output.WaitForAsync(line => line.Contains("T02:30:00Z", StringComparison.Ordinal), "the next tick");
+        await worker.Output.WaitForAsync(line => line.Contains("Application started", StringComparison.Ordinal), "the start");
         user.Environment["ETCDCTL_ENDPOINTS"] = cluster.Members[0].ClientUrl;
-        await user.TypeAsync(folder, "tenure schedule nightly-report --backend etcd --run-now");
+
+        // The command refuses a job that the worker has not stored yet.
+        await user.TypeAsync(folder, "until tenure schedule nightly-report --backend etcd --run-now; do sleep 1; done");
         await Eventually.IsTrueAsync(
             "the worker has written result.csv", () => !worker.HasExited && File.Exists(user[$"{folder}/reports/result.csv"]));
     }

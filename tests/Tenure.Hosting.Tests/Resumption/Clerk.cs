@@ -77,15 +77,16 @@ internal sealed class Clerk(DrillRow row)
         }
     }
 
-    public Task WriteOnceAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    public Task WriteOnceAsync(IServiceProvider services, string tenant, Tick tick, CancellationToken lost)
     {
-        if (row.Work == Work.Job) _lasting[leadership] = true;
-        return CountAsync(() => services.GetRequiredService<SqlFence>().ExecuteOnceAsync(
-            services.GetRequiredService<DbDataSource>(),
-            leadership.Token,
-            tick,
-            (connection, transaction, token) => WriteAsync(connection, transaction, tick.Id, token),
-            lost));
+        (SqlFence fence, FencingToken token) = (services.GetRequiredService<SqlFence>(), Leadership.Current!.Token);
+        return CountAsync(() => fence.ExecuteAsync(services.GetRequiredService<DbDataSource>(), token, ClaimAndWriteAsync, lost));
+
+        async Task ClaimAndWriteAsync(DbConnection connection, DbTransaction transaction, CancellationToken cancellationToken)
+        {
+            if (await fence.ClaimOnceAsync(transaction, token, tick, cancellationToken))
+                await WriteAsync(connection, transaction, $"{tenant} {tick.Id}", cancellationToken);
+        }
     }
 
     public Task WriteAtomicallyAsync(DbConnection connection, string tenant, Tick tick, CancellationToken lost) => CountAsync(async () =>
@@ -94,8 +95,11 @@ internal sealed class Clerk(DrillRow row)
         await WriteAsync(connection, transaction: null, $"{tenant} {tick.Id}", lost);
     });
 
-    public Task WriteStepAsync(DbConnection connection, DbTransaction transaction, CancellationToken lost) =>
-        WriteAsync(connection, transaction, Leadership.Current!.Token.Scope, lost);
+    public async Task WriteStepAsync(DbConnection connection, CancellationToken lost)
+    {
+        await connection.OpenAsync(lost);
+        await WriteAsync(connection, transaction: null, Leadership.Current!.Token.Scope, lost);
+    }
 
     /// <summary>The clock is read first, so a delay can only make the result too early.</summary>
     private static double ValidUntil(Leadership leadership) =>

@@ -43,7 +43,7 @@ internal enum Moment
     Burst,
 }
 
-internal enum Work { Leader, Job, Set, AtomicSet, Group, Steps, PlainCampaign }
+internal enum Work { Leader, Set, AtomicSet, Group, Steps, PlainCampaign }
 
 internal enum Backend { Postgres, MariaDb, Redis, Serve }
 
@@ -103,7 +103,7 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
         // A replica that stops finishes its transactions first, and a set then has no lease to resign.
         && (Failure != Failure.LagInStop || (Moment == Moment.Idle && Work is not (Work.Set or Work.AtomicSet)))
         // Only a job can wait for long before it runs again.
-        && (Failure != Failure.ResetWithoutRetry || (Moment == Moment.Holding && Work is Work.Job or Work.Set or Work.AtomicSet));
+        && (Failure != Failure.ResetWithoutRetry || (Moment == Moment.Holding && Work is Work.Set or Work.AtomicSet));
 
     public override string ToString() =>
         $"{Failure}/{Moment}/{Work}/{Backend}{(Backend < Backend.Redis ? "" : WritesToPostgres ? "+Postgres" : "+MariaDb")}";

@@ -19,7 +19,7 @@ public sealed class ResumptionDrillTests(ITestOutputHelper output)
     [
         new(Failure.LostKeysInPause, Moment.FullSlots, Work.AtomicSet, Backend.Redis),
         new(Failure.Vanish, Moment.FullSlots, Work.Set, Backend.Postgres),
-        new(Failure.Reset, Moment.Holding, Work.Job, Backend.MariaDb),
+        new(Failure.Reset, Moment.Holding, Work.Set, Backend.MariaDb),
     ];
 
     private static readonly DrillRow[] Further =
@@ -28,7 +28,7 @@ public sealed class ResumptionDrillTests(ITestOutputHelper output)
         new(Failure.LostKeys, Moment.Holding, Work.Steps, Backend.Redis),
         new(Failure.LostKeysInPause, Moment.Idle, Work.Leader, Backend.Redis),
         new(Failure.LagInStop, Moment.Idle, Work.PlainCampaign, Backend.Serve),
-        new(Failure.Lag, Moment.Holding, Work.Job, Backend.Serve),
+        new(Failure.Lag, Moment.Holding, Work.Set, Backend.Serve),
         new(Failure.Kill, Moment.Burst, Work.Set, Backend.Postgres),
         new(Failure.Pause, Moment.Holding, Work.Steps, Backend.Postgres),
         new(Failure.Pause, Moment.FullSlots, Work.AtomicSet, Backend.MariaDb),

@@ -23,8 +23,10 @@ internal static class Replica
                 if (formerToken is not null) await WriteAsync(fence, database, formerToken, lost);
                 await WriteAsync(fence, database, leadership.Token, lost);
                 await Task.Delay(Timeout.Infinite, lost);
-            })
-            .RunOnSchedule(schedule, (_, _, _, _) => Console.Out.WriteLineAsync("ran the job"), job => job.TimeZone = zone);
+            });
+        builder.Services.AddTenure($"shop_{election}").WithoutDatabase(jobs => jobs.UsePostgres(database).Configure(Configure))
+            .AddJob<IServiceProvider>(
+                $"job_{election}", schedule, (_, _) => Console.Out.WriteLineAsync("ran the job"), job => job.TimeZone = zone);
 
         await builder.Build().RunAsync();
         Console.WriteLine("stopped");

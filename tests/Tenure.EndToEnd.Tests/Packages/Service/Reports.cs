@@ -13,7 +13,7 @@ internal static class Reports
         using (Context context = new(setup.Options)) context.Database.EnsureCreated();
 
         builder.Services.AddDbContext<Context>(options => options.UseNpgsql(database));
-        builder.Services.AddJobs("jobs").UsePostgres(database).FenceDbContext<Context>().Add<Job>("report", "*/2 * * * * *");
+        builder.Services.AddTenure<Context>("jobs").AddJob<Job>("report", "*/2 * * * * *", (job, lost) => job.RunAsync(lost));
     }
 
     private sealed class Report
@@ -26,9 +26,9 @@ internal static class Reports
         protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.Entity<Report>().WrittenOnlyByLeader("jobs");
     }
 
-    private sealed class Job(Context context, ILogger<Job> logger) : IScheduledWork
+    private sealed class Job(Context context, ILogger<Job> logger)
     {
-        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost)
+        public async Task RunAsync(CancellationToken lost)
         {
             context.Add(new Report());
             logger.LogInformation("Wrote {Count} report", await context.SaveChangesAsync(lost));
