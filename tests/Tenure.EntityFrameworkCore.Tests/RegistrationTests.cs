@@ -219,7 +219,7 @@ public sealed class RegistrationTests(SqliteDatabase database) : IClassFixture<S
     [Theory]
     [InlineData("no context", "The election 'wrong' cannot fence Shop: it is not registered. Call services.AddDbContext<Shop>(...).")]
     [InlineData("no options", "Give it a constructor that passes DbContextOptions<WithoutOptions> to its base class.")]
-    [InlineData("AddScoped", "Register it with services.AddDbContext<SelfConfigured>() in place of AddScoped")]
+    [InlineData("AddScoped", "Register it with services.AddDbContext<Unconfigured>() in place of AddScoped")]
     [InlineData("no fence", "has no fence for the election 'wrong'. Create it once: call migrationBuilder.CreateFence(\"wrong\")")]
     public async Task A_wrong_registration_stops_the_start_with_one_line_that_names_the_fix(string mistake, string message)
     {
@@ -227,7 +227,7 @@ public sealed class RegistrationTests(SqliteDatabase database) : IClassFixture<S
         using IHost host = Leader.Build("wrong", election =>
         {
             if (mistake == "no options") election.FenceDbContext<WithoutOptions>().Services.AddDbContext<WithoutOptions>();
-            else if (mistake == "AddScoped") election.FenceDbContext<SelfConfigured>().Services.AddScoped<SelfConfigured>();
+            else if (mistake == "AddScoped") election.FenceDbContext<Unconfigured>().Services.AddScoped<Unconfigured>();
             else election.FenceDbContext<Shop>();
             if (mistake == "no fence") Register(election.Services, "scoped");
         });
@@ -269,7 +269,7 @@ public sealed class RegistrationTests(SqliteDatabase database) : IClassFixture<S
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => database.Configure(optionsBuilder);
     }
 
-    private sealed class SelfConfigured(DbContextOptions<SelfConfigured>? options = null) : DbContext(options ?? new())
+    private sealed class Unconfigured(DbContextOptions<Unconfigured>? options = null) : DbContext(options ?? new())
     {
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => optionsBuilder.UseSqlite("Data Source=:memory:");
     }
