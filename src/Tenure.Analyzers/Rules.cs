@@ -75,7 +75,7 @@ internal static class Rules
     public static readonly DiagnosticDescriptor BuilderCallThrows = new(
         "TEN0008",
         "Give each kind of work its own builder",
-        "'{0}' always throws after '{1}'; {2}",
+        "'{0}' always throws after '{1}'; give this work its own AddLeaderElection",
         "Usage",
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,

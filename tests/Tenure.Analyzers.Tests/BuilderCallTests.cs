@@ -24,59 +24,61 @@ public sealed class BuilderCallTests
             .DistinctBy(method => method.Name),
     ];
 
-    [Theory]
-    [InlineData("AddLeaderElection")]
-    [InlineData("AddJobs")]
-    public void The_table_has_exactly_the_pairs_of_calls_that_the_real_builder_refuses(string start)
+    [Fact]
+    public void The_table_has_exactly_the_pairs_of_calls_that_the_real_builder_refuses()
     {
-        Methods.Length.ShouldBeGreaterThan(25);
+        Methods.Length.ShouldBeGreaterThan(15);
         foreach ((MethodInfo first, MethodInfo second) in Methods.SelectMany(_ => Methods, (first, second) => (first, second)))
         {
-            ServiceCollection services = [];
-            LeaderElectionBuilder builder = start == "AddJobs" ? services.AddJobs("shop") : services.AddLeaderElection("shop");
-            if (Throws(builder, first, "first")) continue;
+            LeaderElectionBuilder builder = new ServiceCollection().AddLeaderElection("shop");
+            Throws(builder, first, "first").ShouldBeFalse(first.Name);
 
-            bool isReported = (BuilderMethods.Advice(start, second.Name) ?? BuilderMethods.Advice(first.Name, second.Name)) is not null;
-            Throws(builder, second, "second").ShouldBe(isReported, $"{first.Name}, then {second.Name}");
+            Throws(builder, second, "second")
+                .ShouldBe(BuilderMethods.Excludes(first.Name, second.Name), $"{first.Name}, then {second.Name}");
         }
     }
 
     [Fact]
     public Task A_call_that_throws_is_found_in_a_chain_and_through_a_local() => FindsAsync("""
-        services.AddJobs("a").UsePostgres().{|TEN0008:RunWhileLeader<Outbox>|}().Add<Invoices>("x", "@daily");
-        services.AddLeaderElection("b").UseLocal().{|TEN0008:Add<Invoices>|}("x", "@daily");
-        var jobs = services.AddJobs("c").UseLocal();
-        var same = jobs.WithStrictFencing();
+        services.AddLeaderElection("a").JoinGroup().UsePostgres().{|TEN0008:RunWhileLeader<Outbox>|}().ObserveGroup();
+        services.AddLeaderElection("b").RunWhileLeader<Outbox>().UseLocal().{|TEN0008:JoinGroup|}();
+        var group = services.AddLeaderElection("c").JoinGroup();
+        var same = group.UseLocal();
         if (args is []) same.{|TEN0008:ServeLeaderEndpoints|}();
         var single = services.AddLeaderElection("d");
-        single.RunOnSchedule<Invoices>("@daily");
-        single.RunWhileLeader<Outbox>().{|TEN0008:RunOnSchedule<Invoices>|}("@daily");
+        single.JoinGroup();
+        single.UseLocal().{|TEN0008:ObserveGroup|}();
         """);
 
     [Fact]
     public Task A_call_that_may_succeed_is_not_reported() => FindsAsync("""
-        var assigned = services.AddJobs("a");
+        var assigned = services.AddLeaderElection("a").JoinGroup();
         assigned = services.AddLeaderElection("b");
         assigned.JoinGroup();
-        var deconstructed = services.AddJobs("c");
+        var deconstructed = services.AddLeaderElection("c").JoinGroup();
         (deconstructed, _) = (services.AddLeaderElection("d"), 1);
         deconstructed.JoinGroup();
-        var passed = services.AddJobs("e");
+        var passed = services.AddLeaderElection("e").JoinGroup();
         Interlocked.Exchange(ref passed, services.AddLeaderElection("f"));
         passed.JoinGroup();
-        var aliased = services.AddJobs("g");
+        var aliased = services.AddLeaderElection("g").JoinGroup();
         ref var alias = ref aliased;
         alias = services.AddLeaderElection("h");
         aliased.JoinGroup();
         var either = services.AddLeaderElection("i");
         if (args is []) either.JoinGroup();
         else either.ObserveGroup();
-        services.AddJobs("j").Services.AddLeaderElection("k").JoinGroup();
-        services.AddLeaderElection("l").Add(1).Add<Invoices>("x", "@daily");
+        services.AddLeaderElection("j").JoinGroup().Services.AddLeaderElection("k").JoinGroup();
+        services.AddLeaderElection("l").JoinGroup().RunWhileLeader(1).JoinGroup();
+        services.AddLeaderElection("m").RunWhileLeader<Outbox>().ServeLeaderEndpoints();
+        services.AddTenure("n").WithoutDatabase(election => election.UseLocal())
+            .RunWhileLeader<Outbox>("outbox", (_, _) => Task.CompletedTask)
+            .RunForEachTenant<Outbox>("imports", (_, _, _) => Task.CompletedTask);
 
         static class Own
         {
-            public static LeaderElectionBuilder Add(this LeaderElectionBuilder builder, int set) => builder.Services.AddJobs($"{set}");
+            public static LeaderElectionBuilder RunWhileLeader(this LeaderElectionBuilder builder, int number) =>
+                builder.Services.AddLeaderElection($"{number}");
         }
         """);
 
@@ -97,9 +99,9 @@ public sealed class BuilderCallTests
             public Task RunAsync(Leadership leadership, CancellationToken lost) => Task.CompletedTask;
         }
 
-        class Invoices : IScheduledWork
+        class Imports : IPartitionWork
         {
-            public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) => Task.CompletedTask;
+            public Task RunAsync(Partition partition, Leadership leadership, CancellationToken lost) => Task.CompletedTask;
         }
         """,
         OutputKind.ConsoleApplication);

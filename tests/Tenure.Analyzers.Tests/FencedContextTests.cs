@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.Testing;
 
 namespace Tenure.Analyzers.Tests;
 
-/// <summary>TEN0001 is silent for a context that <c>FenceDbContext</c> registers.</summary>
+/// <summary>TEN0001 is silent for the contexts and connections that a registration may fence.</summary>
 public sealed class FencedContextTests
 {
     private const string Usings = """
@@ -33,43 +33,33 @@ public sealed class FencedContextTests
     private const string Main = "Console.WriteLine();";
 
     [Fact]
-    public Task Every_context_may_be_in_a_fenced_database() => Test(
-        OutputKind.ConsoleApplication,
-        Main,
-        Model,
-        Registration.Replace("FenceDbContext<Shop>", "FenceDatabase<Archive>", StringComparison.Ordinal),
-        Worker("await shop.SaveChangesAsync(lost);")).RunAsync();
+    public Task Every_context_may_be_in_a_fenced_database() =>
+        Test(OutputKind.ConsoleApplication, Main, Model, Registration, Worker("await archive.SaveChangesAsync(lost);")).RunAsync();
 
     [Fact]
-    public Task Only_the_writes_of_the_registered_context_are_fenced() =>
+    public Task Only_the_writes_of_the_containers_contexts_are_fenced() =>
         Test(OutputKind.DynamicallyLinkedLibrary, Model, Registration, Worker("""
         await shop.SaveChangesAsync(lost);
         await shop.Orders.Where(order => true).ExecuteDeleteAsync(lost);
         IQueryable<Order> all = shop.Orders;
         await all.ExecuteDeleteAsync(lost);
         await shop.Database.ExecuteSqlAsync($"DELETE FROM orders", lost);
-        await [|archive.SaveChangesAsync(lost)|];
-        await [|archive.Database.ExecuteSqlAsync($"DELETE FROM orders", lost)|];
         await [|new Shop().SaveChangesAsync(lost)|];
         await [|shop.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders")|];
         await shop.Database.ExecuteFencedAsync(async _ =>
         {
             await shop.SaveChangesAsync(lost);
             await shop.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders");
-            await [|archive.SaveChangesAsync(lost)|];
+            await [|archive.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders")|];
             await [|other.ExecuteAsync("DELETE FROM orders")|];
             [|File.Delete("orders.csv")|];
         });
         """)).RunAsync();
 
     [Fact]
-    public Task The_transaction_of_a_tick_fences_its_context() => Test(OutputKind.ConsoleApplication, Main, Model, Worker("""
-        await shop.Database.ExecuteOnceAsync(new Tick("orders", default), async token =>
-        {
-            await shop.Orders.ExecuteDeleteAsync(token);
-            await shop.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders");
-            await [|archive.SaveChangesAsync(token)|];
-        }, lost);
+    public Task A_fenced_transaction_shows_that_a_context_is_registered() => Test(OutputKind.ConsoleApplication, Main, Model, Worker("""
+        await shop.Database.ExecuteFencedAsync(token => shop.Orders.ExecuteDeleteAsync(token), lost);
+        await shop.SaveChangesAsync(lost);
         """)).RunAsync();
 
     [Fact]
@@ -118,6 +108,68 @@ public sealed class FencedContextTests
                 await command.ExecuteNonQueryAsync(stoppingToken);
                 using System.Data.Common.DbConnection own = new Microsoft.Data.Sqlite.SqliteConnection();
                 await [|own.ExecuteAsync("DELETE FROM orders")|];
+            }
+        }
+        """).RunAsync();
+
+    [Fact]
+    public Task A_job_that_uses_its_token_elsewhere_still_has_fenced_connections() => Test(OutputKind.ConsoleApplication, Main, Model, """
+        using System.Data.Common;
+
+        static class Setup
+        {
+            static void Add(IServiceCollection services) => services.AddTenure<Shop>("shop")
+                .AddJob<Report>("report", "@daily", (report, token) => report.WriteAsync(token))
+                .WithFence("report", host => host.GetRequiredService<FencedDirectory>())
+                .UseSchedule<Settings>("report", (settings, token) => settings.ReadAsync(token))
+                .UseTenantSchedules<Settings>("report", (settings, token) => settings.ReadAllAsync(token))
+                .AddJob<IServiceProvider>("lambda", "@daily", async (scope, token) =>
+                {
+                    await scope.GetRequiredService<FencedDirectory>().WriteAsync("a.txt", new byte[1], Leadership.Current!.Token, token);
+                    await scope.GetRequiredService<DbConnection>().ExecuteAsync("DELETE FROM orders");
+                });
+        }
+
+        class Report(FencedDirectory reports, Shop shop, DbConnection connection)
+        {
+            public async Task WriteAsync(CancellationToken token)
+            {
+                await reports.WriteAsync("a.txt", new byte[1], Leadership.Current!.Token, token);
+                await shop.SaveChangesAsync(token);
+                await connection.ExecuteAsync("DELETE FROM orders");
+                [|File.Delete("b.txt")|];
+            }
+        }
+
+        class Settings(DbConnection connection)
+        {
+            public async Task<Schedule> ReadAsync(CancellationToken token)
+            {
+                await connection.ExecuteAsync("UPDATE settings SET seen = true");
+                return new Schedule("@daily");
+            }
+
+            public async Task<Dictionary<string, Schedule>> ReadAllAsync(CancellationToken token) =>
+                new() { ["a"] = await ReadAsync(token) };
+        }
+        """).RunAsync();
+
+    [Fact]
+    public Task An_application_without_a_database_fences_no_connection() => Test(OutputKind.ConsoleApplication, Main, """
+        static class Setup
+        {
+            static void Add(IServiceCollection services) => services.AddTenure("shop")
+                .RunWhileLeader<Export>("export")
+                .WithFence<FencedDirectory>("export")
+                .WithoutDatabase(election => election.UseInMemory());
+        }
+
+        class Export(FencedDirectory reports, System.Data.IDbConnection connection) : Microsoft.Extensions.Hosting.BackgroundService
+        {
+            protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+            {
+                await reports.WriteAsync("a.txt", new byte[1], Leadership.Current!.Token, stoppingToken);
+                await [|connection.ExecuteAsync("DELETE FROM orders")|];
             }
         }
         """).RunAsync();

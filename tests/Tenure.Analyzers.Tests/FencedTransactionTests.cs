@@ -32,14 +32,9 @@ public sealed class FencedTransactionTests
     public Task The_transaction_of_a_tick_is_fenced_until_it_ends() => Analysis.FindsAsync(Analysis.Worker("""
         Tick tick = new("orders", default);
         await using DbConnection other = await source.OpenConnectionAsync(lost);
-        await fence.ExecuteOnceAsync(source, leadership.Token, tick, async (own, _, _) =>
-        {
-            await own.ExecuteAsync("DELETE FROM orders");
-            await [|other.ExecuteAsync("DELETE FROM orders")|];
-        }, lost);
-
-        await using var transaction = await fence.BeginOnceAsync(connection, leadership.Token, tick, lost);
-        if (transaction is null) return;
+        await using var transaction = await connection.BeginTransactionAsync(lost);
+        if (!await fence.ClaimOnceAsync(transaction, leadership.Token, tick, lost)) return;
+        await [|other.ExecuteAsync("DELETE FROM orders")|];
         await connection.ExecuteAsync("DELETE FROM orders");
         await transaction.CommitAsync(lost);
         await [|connection.ExecuteAsync("DELETE FROM orders")|];

@@ -13,18 +13,18 @@ internal static class BuilderCalls
         if (context.Operation is not IInvocationOperation call || !IsOfBuilder(call)) return;
         string name = call.TargetMethod.Name;
         List<string> earlier = [.. CallsOn(ReceiverOf(call))];
-        string? cause = earlier.Find(method => BuilderMethods.Advice(method, name) is not null);
+        string? cause = earlier.Find(method => BuilderMethods.Excludes(method, name));
 
         // After a call that throws, the kind of the builder is in doubt.
-        if (cause is null || earlier.Where((later, index) => earlier.Take(index).Any(first => Excludes(first, later))).Any()) return;
+        if (cause is null || HasThrown(earlier)) return;
         SyntaxNode place = call.Syntax is InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax member }
             ? member.Name
             : call.Syntax;
-        context.ReportDiagnostic(
-            Diagnostic.Create(Rules.BuilderCallThrows, place.GetLocation(), name, cause, BuilderMethods.Advice(cause, name)));
+        context.ReportDiagnostic(Diagnostic.Create(Rules.BuilderCallThrows, place.GetLocation(), name, cause));
     }
 
-    private static bool Excludes(string earlier, string later) => BuilderMethods.Advice(earlier, later) is not null;
+    private static bool HasThrown(List<string> calls) =>
+        calls.Where((later, index) => calls.Take(index).Any(first => BuilderMethods.Excludes(first, later))).Any();
 
     /// <summary>An application's own method may have any name, and may return another builder.</summary>
     private static bool IsOfBuilder(IInvocationOperation call) => call.Type.Is("Tenure", "LeaderElectionBuilder")

@@ -7,11 +7,9 @@ namespace Tenure.Analyzers;
 internal static class Contexts
 {
     public const string Namespace = "Microsoft.EntityFrameworkCore";
+    public const string ExecuteFenced = "ExecuteFencedAsync";
 
-    /// <summary>Whether a context's method of this name runs a function in a fenced transaction.</summary>
-    public static bool IsTransactionName(string name) => name is "ExecuteFencedAsync" or "ExecuteOnceAsync";
-
-    public static bool RunsTransaction(IMethodSymbol method) => IsTransactionName(method.Name) && Own(method);
+    public static bool RunsTransaction(IMethodSymbol method) => method.Name == ExecuteFenced && Own(method);
 
     public static bool IsContext(this ITypeSymbol? type) => type.IsA(Namespace, "DbContext");
 
@@ -33,7 +31,7 @@ internal static class Contexts
         IOperation? origin = context?.Named() is { } variable ? code.Flows.First(variable)?.Plain() : context;
         bool isHandmade = origin is IObjectCreationOperation made
             && !made.Arguments.Any(argument => argument.Value.Type.IsA(Namespace, "DbContextOptions"));
-        return !isHandmade && code.Registrations.Fences(context?.Type);
+        return !isHandmade && code.Registrations.FencesContexts;
     }
 
     private static IOperation? In(IOperation? value) => value?.DescendantsAndSelf().FirstOrDefault(part => part.Type.IsContext());

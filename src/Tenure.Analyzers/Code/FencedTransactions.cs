@@ -9,11 +9,10 @@ namespace Tenure.Analyzers;
 /// </summary>
 internal static class FencedTransactions
 {
-    private const string Begin = "BeginTransactionAsync", Check = "CheckAsync", Execute = "ExecuteAsync";
-    private const string BeginOnce = "BeginOnceAsync", ExecuteOnce = "ExecuteOnceAsync", ClaimOnce = "ClaimOnceAsync";
+    private const string Begin = "BeginTransactionAsync", Check = "CheckAsync", ClaimOnce = "ClaimOnceAsync", Execute = "ExecuteAsync";
 
     /// <summary>Whether the call runs a function in a fenced transaction, and gives it the connection.</summary>
-    public static bool Runs(IInvocationOperation call) => call.TargetMethod.Name is Execute or ExecuteOnce && IsOfFence(call);
+    public static bool Runs(IInvocationOperation call) => call.TargetMethod.Name == Execute && IsOfFence(call);
 
     /// <summary>Whether the flow gives a connection or a context the token only for one transaction.</summary>
     public static bool IsTemporary(Flow flow) => IsTransaction(flow.Member) || flow.Member is "UseTransaction" or "UseTransactionAsync";
@@ -37,7 +36,7 @@ internal static class FencedTransactions
             .OfType<ISymbol>()];
     }
 
-    private static bool IsTransaction(string? method) => method is Begin or BeginOnce or Check or ClaimOnce or Execute or ExecuteOnce;
+    private static bool IsTransaction(string? method) => method is Begin or Check or ClaimOnce or Execute;
 
     private static bool IsOfFence(IInvocationOperation call) => call.TargetMethod.ContainingType.Is("Tenure", "SqlFence");
 
@@ -58,7 +57,7 @@ internal static class FencedTransactions
     private static IVariableDeclaratorOperation? TransactionOf(IInvocationOperation call)
     {
         IOperation function = FunctionOf(call);
-        if (call.TargetMethod.Name is Begin or BeginOnce)
+        if (call.TargetMethod.Name == Begin)
             return call.Ancestors().TakeWhile(outer => outer != function).OfType<IVariableDeclaratorOperation>().FirstOrDefault();
         return function.Descendants().OfType<IVariableDeclaratorOperation>().FirstOrDefault(variable =>
             SymbolEqualityComparer.Default.Equals(variable.Symbol, Flows.Root(call.Arguments[0].Value))

@@ -46,7 +46,7 @@ internal sealed class TypeCode
     /// <summary>The container's connections have the types of the framework. Those of a driver are not fenced.</summary>
     private bool UsesFencedConnection(IOperation write)
     {
-        return Registrations.FencesConnectionsOf(Bodies.First().Owner.ContainingType)
+        return Registrations.FencesConnections(write, Bodies.First().Owner.ContainingType)
             && WriteKind.Of(write) is SqlWrites && !Contexts.Own(((IInvocationOperation)write).TargetMethod)
             && !new Dependents(Flows, IsOfDriver, withParts: true).Include(write);
 
