@@ -20,6 +20,11 @@ public sealed class ScheduleFormatTests
         Encoding.UTF8.GetString(ScheduleFormat.Write(state)).ShouldBe(Format1);
     }
 
+    /// <summary>A release refuses a record with a reason that it does not know.</summary>
+    [Fact]
+    public void The_reasons_of_skips_are_those_that_the_previous_release_reads() => Enum.GetNames<SkipReason>()
+        .ShouldBe(["Missed", "Paused", "StillRunning", "ScheduleChanged", "Removed", "RecordLost", "RanEarly"]);
+
     [Theory]
     [InlineData("schedule 1", "schedule 2", "upgrade")]
     [InlineData("schedule 1", "checkpoint", "is not the record of a schedule")]

@@ -264,7 +264,8 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
 
     private ReplicaGroup[] Add(IEnumerable<Scheduler> schedulers)
     {
-        ReplicaGroup[] groups = [.. schedulers.Where(TakesPart).Select(scheduler => new ReplicaGroup(server, scheduler, cancellationToken))];
+        ReplicaGroup[] groups =
+            [.. schedulers.Where(TakesPart).Select(scheduler => new ReplicaGroup(server, scheduler, cancellationToken))];
         _groups.AddRange(groups);
         return groups;
     }
