@@ -1,5 +1,4 @@
 using Tenure.Node.Integrity;
-using Tenure.Node.Leases;
 using Tenure.Node.Log;
 using Tenure.Node.Members;
 using Tenure.Node.Peers;

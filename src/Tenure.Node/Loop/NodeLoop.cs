@@ -2,7 +2,6 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Tenure.Node.Disk;
 using Tenure.Node.Integrity;
-using Tenure.Node.Leases;
 using Tenure.Node.Log;
 using Tenure.Node.Observation;
 using Tenure.Node.Peers;

@@ -1,6 +1,5 @@
 using Tenure.Node;
 using Tenure.Node.Integrity;
-using Tenure.Node.Leases;
 using Tenure.Node.Loop;
 using Tenure.Node.Members;
 using Tenure.Node.Snapshots;

@@ -1,4 +1,3 @@
-using Tenure.Node.Leases;
 using Tenure.Node.Snapshots;
 using Tenure.Raft;
 using Tenure.Simulator.Hosts;

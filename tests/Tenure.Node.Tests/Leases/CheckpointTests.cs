@@ -1,6 +1,5 @@
 using Tenure.Node.Leases;
 using Tenure.Node.Loop;
-using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Tests.Loop;
 using Tenure.Protocols;

@@ -1,4 +1,3 @@
-using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 using Tenure.Records;
 using Tenure.Simulator.Clocks;
