@@ -34,6 +34,7 @@ public sealed class WithoutDatabasePageTests
         static bool IsOfTheJob(LineLog.Line line) => line.Text.StartsWith("Sending the digest of", StringComparison.Ordinal);
     }
 
+    [SuppressMessage("Reliability", "CA2016", Justification = "The example ends with Ctrl+C.")]
     private static async Task RunWorkerAsync(RedisServer server, LineLog log, CancellationToken stop)
     {
         string[] args = ["--hostBuilder:reloadConfigOnChange=false"];
