@@ -131,7 +131,7 @@ public sealed partial class DependencyTests
     public async Task With_Autofac_a_job_and_a_partition_get_its_provider_too()
     {
         await using TracedHost host = new();
-        host.UseAutofac().Election.RunOnSchedule<AutofacUser>("* * * * * *");
+        host.UseAutofac().Election.Services.AddTenure<Shop>("shop").AddJob<AutofacUser>("job", "* * * * * *", (job, _) => job.TickAsync());
         host.Services.AddLeaderElection("group").RunForEachPartition<AutofacUser>(1);
 
         await host.StartAsync();
@@ -140,11 +140,11 @@ public sealed partial class DependencyTests
         await host.Trace.WaitForAsync("partition");
     }
 
-    private sealed class AutofacUser(IServiceProvider services) : IScheduledWork, IPartitionWork
+    private sealed class AutofacUser(IServiceProvider services) : IPartitionWork
     {
         private readonly ServiceTrace _trace = Autofac.ResolutionExtensions.Resolve<ServiceTrace>(services.GetAutofacRoot());
 
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) => _trace.AddAsync("tick");
+        public Task TickAsync() => _trace.AddAsync("tick");
 
         public Task RunAsync(Partition partition, Leadership leadership, CancellationToken lost) => _trace.AddAsync("partition");
     }

@@ -25,7 +25,7 @@ public sealed class GroupTests(PostgresDatabase postgres, MySqlDatabase mysql, S
         await using NpgsqlDataSource source = NpgsqlDataSource.Create($"{shop.Database.GetConnectionString()};Database=outbox");
         await using OutboxContext context = new(new DbContextOptionsBuilder<OutboxContext>().UseNpgsql(source.ConnectionString).Options);
         await context.Database.EnsureCreatedAsync();
-        await context.Database.CreateGroupFenceAsync("outbox");
+        await context.ProvisionGroupAsync("outbox");
         context.AddRange(Names.Append("unlisted").Select(name => new Message { Tenant = name }));
         await context.SaveChangesAsync();
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
@@ -52,7 +52,7 @@ public sealed class GroupTests(PostgresDatabase postgres, MySqlDatabase mysql, S
         Database database = kind == "postgres" ? postgres : kind == "mysql" ? mysql : sqlite;
         await database.ResetAsync();
         await using Shop admin = database.Open();
-        await admin.Database.CreateGroupFenceAsync(_group);
+        await admin.ProvisionGroupAsync(_group);
         TaskCompletionSource takenOver = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Channel<FencingToken> started = Channel.CreateUnbounded<FencingToken>();
         Channel<Exception?> written = Channel.CreateUnbounded<Exception?>();
@@ -90,7 +90,7 @@ public sealed class GroupTests(PostgresDatabase postgres, MySqlDatabase mysql, S
     {
         await sqlite.ResetAsync();
         await using Shop admin = sqlite.Open();
-        await admin.Database.CreateGroupFenceAsync(_group);
+        await admin.ProvisionGroupAsync(_group);
         Channel<(Leadership, Shop)> calls = Channel.CreateUnbounded<(Leadership, Shop)>();
         OpenRequests? request = null;
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);

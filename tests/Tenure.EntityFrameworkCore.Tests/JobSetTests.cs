@@ -21,8 +21,9 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
     [InlineData("singleton")]
     public async Task A_job_writes_until_its_own_row_has_a_later_token(string way)
     {
-        using IHost host = await StartAsync(sqlite, async (services, _, leadership, lost) =>
+        using IHost host = await StartAsync(sqlite, async (services, _, lost) =>
         {
+            Leadership leadership = Leadership.Current!;
             ILeaderElection other = services.GetRequiredKeyedService<ILeaderElection>("lock");
             await using Leadership? held = way == "lock" ? await other.CampaignAsync(lost) : null;
             Leadership.Current.ShouldBe(leadership);
@@ -40,12 +41,12 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
     public async Task A_failed_tick_that_runs_again_after_a_later_one_has_one_effect()
     {
         int runs = 0;
-        using IHost host = await StartAsync(sqlite, (services, tick, _, lost) =>
+        using IHost host = await StartAsync(sqlite, (services, tick, _) =>
         {
             if (++runs == 1) throw new FormatException();
             Shop shop = services.GetRequiredService<Shop>();
-            return shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync(tick.Id), lost);
-        });
+            return shop.AddOrderAsync(tick.Id);
+        }, isAtomic: true);
         Tick monday = (await RunAsync(JobOf(host))).Tick;
         Tick tuesday = (await RunAsync(JobOf(host))).Tick;
 
@@ -59,7 +60,8 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
     [InlineData("asynchronous")]
     [InlineData("synchronous")]
     [InlineData("command")]
-    [InlineData("once")]
+    [InlineData("claim")]
+    [InlineData("atomic")]
     [InlineData("left open")]
     [InlineData("left open", true)]
     public async Task The_next_tick_spares_a_request_that_got_the_jobs_session(string way, bool isPooled = false)
@@ -67,20 +69,18 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
         await maria.ResetAsync();
         await using Shop setup = maria.Open();
         string oneSession = $"{setup.Database.GetConnectionString()};ConnectionReset=false;MaximumPoolSize=1;ApplicationName={_job}";
-        using IHost host = await StartAsync(maria, async (services, tick, _, lost) =>
+        using IHost host = await StartAsync(maria, async (services, tick, lost) =>
         {
             Shop shop = services.GetRequiredService<Shop>();
-            shop.Database.SetConnectionString(oneSession);
             if (way == "left open") await shop.Database.OpenConnectionAsync(lost);
-            if (way == "asynchronous") await shop.AddOrderAsync(way);
+            if (way is "asynchronous" or "atomic") await shop.AddOrderAsync(way);
             else if (way == "synchronous") shop.Add(new Order { Text = way }).Context.SaveChanges();
             else if (way == "command") await shop.Orders.ExecuteDeleteAsync(lost);
-            else await shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync(way), lost);
-        }, isPooled);
+            else await shop.ClaimAndCommitAsync(tick, () => shop.AddOrderAsync(way));
+        }, isPooled, isAtomic: way == "atomic", oneSession);
         (await RunAsync(JobOf(host))).Error.ShouldBeNull();
         await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
         Shop request = scope.ServiceProvider.GetRequiredService<Shop>();
-        request.Database.SetConnectionString(oneSession);
         await request.Database.BeginTransactionAsync();
 
         await RaiseAsync(maria, long.MaxValue);
@@ -90,7 +90,7 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
 
     [SkippableTheory]
     [InlineData("begin", false)]
-    [InlineData("once", false)]
+    [InlineData("claim", false)]
     [InlineData("check", false)]
     [InlineData("check in a fenced context", false)]
     [InlineData("begin", true)]
@@ -100,28 +100,25 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
         await using Shop request = maria.Open();
         string oneSession = request.Database.GetConnectionString()
             + $";ConnectionReset={poolResets};MaximumPoolSize=1;ApplicationName={_job}";
-        using IHost host = await StartAsync(maria, async (services, tick, leadership, lost) =>
+        using IHost host = await StartAsync(maria, async (services, tick, lost) =>
         {
+            FencingToken token = Leadership.Current!.Token;
             SqlFence fence = services.GetRequiredKeyedService<SqlFence>(_set);
             bool isFenced = way == "check in a fenced context";
             await using Shop shop = isFenced ? services.GetRequiredService<Shop>() : maria.Open();
             shop.Database.SetConnectionString(oneSession);
             await shop.Database.OpenConnectionAsync(lost);
             DbConnection connection = shop.Database.GetDbConnection();
-            DbTransaction? transaction = way switch
+            if (way is "begin" or "claim")
             {
-                "begin" => await fence.BeginTransactionAsync(connection, leadership.Token, lost),
-                "once" => await fence.BeginOnceAsync(connection, leadership.Token, tick, lost),
-                _ => null,
-            };
-            if (transaction is not null)
-            {
+                DbTransaction transaction = await fence.BeginTransactionAsync(connection, token, lost);
+                if (way == "claim") await fence.ClaimOnceAsync(transaction, token, tick, lost);
                 await transaction.CommitAsync(lost);
                 return;
             }
 
             await using IDbContextTransaction borrowed = await shop.Database.BeginTransactionAsync(lost);
-            await fence.CheckAsync(borrowed.GetDbTransaction(), leadership.Token, lost);
+            await fence.CheckAsync(borrowed.GetDbTransaction(), token, lost);
             await borrowed.CommitAsync(lost);
         });
         JobRun run = await RunAsync(JobOf(host));
@@ -139,42 +136,32 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
     {
         await ProvisionAsync(sqlite, _set, _job);
         await RaiseAsync(sqlite, long.MaxValue / 2);
-        using IHost host = Leader.Build(_set, election => election
-            .FenceDbContext<Shop>()
-            .RunOnSchedule(
-                Schedule.Never,
-                (services, tick, _, lost) =>
-                {
-                    Shop shop = services.GetRequiredService<Shop>();
-                    return shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync(tick.Job), lost);
-                },
-                job => job.FormerName = _job)
-            .Services.UseInMemoryElections().AddDbContext<Shop>(options => sqlite.Configure(options)));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.UseInMemoryElections().AddDbContext<Shop>(options => sqlite.Configure(options)).AddTenure<Shop>(_set)
+            .AddAtomicJob<Shop>("renamed", Schedule.Never, (shop, tick, _) => shop.AddOrderAsync(tick.Job), job => job.FormerName = _job);
+        using IHost host = builder.Build();
         await host.StartAsync();
 
-        (await RunAsync(host.Services.GetRequiredService<ScheduledJob>())).Error.ShouldBeNull();
+        (await RunAsync(host.Services.GetRequiredService<JobSet>().GetJob("renamed"))).Error.ShouldBeNull();
 
         (await sqlite.ReadAsync()).ShouldBe(["seed", _job]);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_fence_that_keeps_one_token_is_refused_at_startup(bool isSet)
+    [Fact]
+    public async Task A_fence_that_keeps_one_token_is_refused_at_startup()
     {
+        await sqlite.ResetAsync();
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        LeaderElectionBuilder jobs = isSet
-            ? builder.Services.AddJobs(_set)
-            : builder.Services.AddLeaderElection(_set)
-                .RunOnSchedule(Schedule.Never, (_, _, _, _) => Task.CompletedTask, job => job.FormerName = _job);
-        jobs.UseInMemory().WithFence(_ => new MemoryFence(_set));
+        builder.Services.AddDbContext<Shop>(options => sqlite.Configure(options)).AddTenure<Shop>(_set)
+            .ConfigureElections(election => election.UseInMemory().WithFence(_ => new MemoryFence(_set)))
+            .AddJob<Shop>(_job, Schedule.Never, (_, _) => Task.CompletedTask);
         using IHost host = builder.Build();
 
         (await Should.ThrowAsync<Exception>(host.StartAsync())).Message.ShouldContain("MemoryFence keeps one token");
     }
 
     [SkippableFact]
-    public async Task Each_tenant_of_the_example_has_one_effect_in_its_own_database()
+    public async Task Each_tenant_has_one_effect_in_its_own_database()
     {
         await postgres.ResetAsync();
         await using Shop setup = postgres.Open();
@@ -182,27 +169,30 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddScoped<Tenant>().AddDbContext<Shop>((services, options) =>
             TestContext.AllowMany(options).UseNpgsql(Of(services.GetRequiredService<Tenant>().Name)));
-
-        builder.Services.AddJobs("shop")
-            .UsePostgres(server)
-            .FenceDbContext<Shop>(new() { PerTenant = true })
-            .AddForEach<Statement, TenantSchedules>("statement");
-
+        string[] tenants = [$"acme_{Guid.NewGuid():n}", $"zenith_{Guid.NewGuid():n}"];
+        builder.Services.AddTenure<Shop>("shop")
+            .ConfigureElections(election => election.UsePostgres(server))
+            .Configure(options => options.Fence.PerTenant = true)
+            .UseTenants<Tenant>((_, _) => Task.FromResult(tenants), (scope, name) => scope.GetRequiredService<Tenant>().Name = name)
+            .AddAtomicTenantJob<Shop>(
+                "statement",
+                Schedule.Never,
+                (shop, _, tick, token) => shop.AddAsync(new Report { Time = tick.Time }, token).AsTask(),
+                job => job.Attempts = 1);
         using IHost host = builder.Build();
         await host.StartAsync();
-        foreach (string tenant in TenantSchedules.Names)
+        foreach (string tenant in tenants)
         {
             ScheduledJob job = host.Services.GetRequiredService<JobSet>().GetJob($"statement:{tenant}");
+            JobRun withoutDatabase = await RunAsync(job);
+            withoutDatabase.Result.ShouldBe(RunResult.Failed);
             setup.Database.SetConnectionString(Of(tenant));
             await setup.Database.EnsureCreatedAsync();
-            JobRun withoutFence = await RunAsync(job);
-            withoutFence.Error.ShouldBe(nameof(FenceException));
-            await setup.Database.CreateFenceAsync("shop");
 
-            (await RunAsync(job, withoutFence.Tick)).Error.ShouldBeNull();
-            (await RunAsync(job, withoutFence.Tick)).Error.ShouldBeNull();
+            (await RunAsync(job, withoutDatabase.Tick)).Error.ShouldBeNull();
+            (await RunAsync(job, withoutDatabase.Tick)).Error.ShouldBeNull();
 
-            (await setup.Reports.Select(report => report.Time).SingleAsync()).ShouldBe(withoutFence.Tick.Time);
+            (await setup.Reports.Select(report => report.Time).SingleAsync()).ShouldBe(withoutDatabase.Tick.Time);
         }
 
         await host.StopAsync();
@@ -260,22 +250,31 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
     }
 
     private async Task<IHost> StartAsync(
-        Database database, Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> work, bool isPooled = false)
+        Database database,
+        Func<IServiceProvider, Tick, CancellationToken, Task> work,
+        bool isPooled = false,
+        bool isAtomic = false,
+        string? onMariaDb = null)
     {
         await ProvisionAsync(database, _set);
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.UseInMemoryElections().AddSingleton<Repository>();
-        if (isPooled) builder.Services.AddDbContextPool<Shop>(options => database.Configure(options));
-        else builder.Services.AddDbContextFactory<Shop>(options => database.Configure(options));
+        if (isPooled) builder.Services.AddDbContextPool<Shop>(Configure);
+        else builder.Services.AddDbContextFactory<Shop>(Configure);
         builder.Services.AddLeaderElection("lock").WithSqlFence(new SqlFenceOptions { PerTenant = true });
-        builder.Services.AddJobs(_set)
-            .Configure(options => options.LeaseDuration = TimeSpan.FromMinutes(5))
-            .FenceDbContext<Shop>()
-            .WithSqlFence(new SqlFenceOptions { PerTenant = true })
-            .Add(_job, Schedule.Never, work);
+        TenureBuilder tenure = builder.Services.AddTenure<Shop>(_set)
+            .ConfigureElections(election => election.Configure(options => options.LeaseDuration = TimeSpan.FromMinutes(5)))
+            .Configure(options => options.ConfigureJobDefaults(job => job.Attempts = 1));
+        _ = isAtomic ? tenure.AddAtomicJob(_job, Schedule.Never, work) : tenure.AddJob(_job, Schedule.Never, work);
         IHost host = builder.Build();
         await host.StartAsync();
         return host;
+
+        void Configure(DbContextOptionsBuilder options)
+        {
+            database.Configure(options);
+            if (onMariaDb is not null) options.UseMySql(onMariaDb, new MariaDbServerVersion("10.11"));
+        }
     }
 
     private sealed record Repository(SqlFence Fence);
@@ -283,24 +282,5 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
     private sealed class Tenant
     {
         public string? Name { get; set; }
-    }
-
-    private sealed class TenantSchedules : IScheduleSource
-    {
-        public static readonly string[] Names = [$"acme_{Guid.NewGuid():n}", $"zenith_{Guid.NewGuid():n}"];
-
-        public Task<IEnumerable<NamedSchedule>> GetSchedulesAsync(CancellationToken cancellationToken) =>
-            Task.FromResult(Names.Select(name => new NamedSchedule(name, Schedule.Never)));
-    }
-
-#pragma warning disable IDE0040 // On the page, the class is not nested.
-    sealed class Statement(Tenant tenant, IServiceProvider services) : IScheduledWork
-    {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost)
-        {
-            tenant.Name = tick.ScheduleName;
-            Shop shop = services.GetRequiredService<Shop>();
-            return shop.Database.ExecuteOnceAsync(tick, async _ => shop.Add(new Report { Time = tick.Time }), lost);
-        }
     }
 }

@@ -43,7 +43,7 @@ public abstract class MySqlSessionTests<TDatabase>(TDatabase database) : IClassF
         string group = $"group-{Guid.NewGuid():n}";
         await database.ResetAsync();
         await using Shop next = database.Open();
-        await next.Database.CreateGroupFenceAsync(group);
+        await next.ProvisionGroupAsync(group);
         TaskCompletionSource<FencingToken> written = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using IHost host = Leader.Build(group, election => FenceWithOneSession(election.RunForEachPartition(
             1, async (services, _, leadership, lost) =>

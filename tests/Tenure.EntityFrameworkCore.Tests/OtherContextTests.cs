@@ -14,11 +14,11 @@ public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<S
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task FenceDatabase_fences_the_contexts_of_one_database_and_reports_the_others(bool isPooled)
+    public async Task FenceDbContext_fences_the_contexts_of_one_database_and_reports_the_others(bool isPooled)
     {
         await using Leader leader = await Leader.StartAsync(database, election =>
         {
-            election.FenceDatabase<Shop>();
+            election.FenceDbContext<Shop>();
             election.Services.AddDbContext<Shop>(Configure).AddDbContext<Elsewhere>(options => options.UseSqlite("Data Source=:memory:"));
             _ = isPooled ? election.Services.AddDbContextPool<Warehouse>(Configure) : election.Services.AddDbContext<Warehouse>(Configure);
         });
@@ -32,18 +32,6 @@ public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<S
 
         (await database.ReadAsync()).ShouldBe(["seed", "other", "other"]);
         leader.Warnings.ShouldHaveSingleItem().ShouldContain("FenceDbContext<Elsewhere>()");
-    }
-
-    [Fact]
-    public async Task Strict_mode_refuses_an_unfenced_context_of_a_factory_but_not_its_next_user()
-    {
-        await using Leader leader = await StartAsync(election =>
-            election.WithStrictFencing().Services.AddPooledDbContextFactory<Warehouse>(Configure));
-
-        await Should.ThrowAsync<InvalidOperationException>(() => WriteWithFactoryAsync<Warehouse>(leader.WorkServices));
-        await WriteWithFactoryAsync<Warehouse>(leader.Services);
-
-        (await database.ReadAsync()).ShouldBe(["seed", "other"]);
     }
 
     [Fact]
@@ -84,10 +72,9 @@ public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Leader_work_gets_the_error_if_a_retry_meets_a_dirty_second_context_and_restarts_if_it_insists()
+    public async Task Leader_work_gets_the_error_if_a_retry_meets_a_dirty_second_context()
     {
-        await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().WithStrictFencing()
-            .Services.AddDbContext<Shop>(options => database.Configure(options, retry: true)));
+        await using Leader leader = await Leader.StartAsync(database, retry: true);
         Shop shop = leader.WorkServices.GetRequiredService<Shop>();
         await using Shop second = new(leader.WorkServices.GetRequiredService<DbContextOptions<Shop>>());
         second.Database.SetDbConnection(shop.Database.GetDbConnection());
@@ -100,15 +87,7 @@ public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<S
             await second.Database.UseTransactionAsync(shop.Database.CurrentTransaction!.GetDbTransaction(), token);
             await second.SaveChangesAsync(token);
         }));
-        shop.Add(new Order { Text = "rolled back, but taken for saved" });
-        await Should.ThrowAsync<FormatException>(() => shop.Database.ExecuteFencedAsync(async token =>
-        {
-            await shop.SaveChangesAsync(token);
-            throw new FormatException();
-        }));
-        await Should.ThrowAsync<InvalidOperationException>(() => shop.Database.ExecuteFencedAsync(shop.SaveChangesAsync));
 
-        await Eventually.IsTrueAsync("the work restarts", _ => Task.FromResult(leader.Leadership.LossReason == LossReason.HandedOver));
         (await database.ReadAsync()).ShouldBe(["seed"]);
     }
 

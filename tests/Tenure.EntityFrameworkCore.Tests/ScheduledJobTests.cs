@@ -1,32 +1,12 @@
 using Microsoft.Extensions.Hosting;
-using Npgsql;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-/// <summary>Jobs that the scheduler runs, among them the example of docs/reference/fences.md.</summary>
+/// <summary>Jobs that the scheduler runs, and that claim their ticks in their own transactions.</summary>
 public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase sqlite)
     : IClassFixture<PostgresDatabase>, IClassFixture<SqliteDatabase>
 {
     private readonly string _job = $"job-{Guid.NewGuid():n}";
-
-    [SkippableFact]
-    public async Task The_example_of_the_manual_writes_its_report()
-    {
-        await ProvisionAsync(postgres, "report");
-        await using Shop shop = postgres.Open();
-        await using NpgsqlDataSource source = NpgsqlDataSource.Create(shop.Database.GetConnectionString()!);
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddSingleton(source).AddDbContext<Shop>(options => postgres.Configure(options, retry: true));
-
-        builder.Services.AddLeaderElection("report")
-            .UsePostgres()
-            .FenceDbContext<Shop>()
-            .RunOnSchedule<NightlyReport>("30 2 * * *", job => job.Attempts = 3);
-
-        JobRun run = await RunAsync(builder.Build(), attempt: 1);
-
-        (await shop.Reports.SingleAsync(report => report.Time == run.Tick.Time)).Orders.ShouldBe(1);
-    }
 
     [SkippableTheory]
     [InlineData(true, 1971)]
@@ -36,10 +16,10 @@ public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase 
     public async Task A_run_that_fails_after_its_commit_is_repeated_without_a_second_effect(bool isPostgres, int year)
     {
         Database database = isPostgres ? postgres : sqlite;
-        await ProvisionAsync(database, _job);
+        await database.ResetAsync();
         IHost host = Build(options => database.Configure(options), new Calendar(year), attempts: 2, async (shop, tick) =>
         {
-            await shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync($"{tick.Time.Year}"));
+            await shop.ClaimAndCommitAsync(tick, () => shop.AddOrderAsync($"{tick.Time.Year}"));
             if (tick.Attempt == 1) throw new FormatException();
         });
 
@@ -53,12 +33,12 @@ public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase 
     [InlineData(";Default Timeout=31")]
     public async Task A_run_with_a_second_transaction_fails_in_each_attempt(string setting)
     {
-        await ProvisionAsync(sqlite, _job);
+        await sqlite.ResetAsync();
         IHost host = Build(options => sqlite.Configure(options), TimeProvider.System, attempts: 2, async (shop, tick) =>
         {
-            await shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync("first"));
+            await shop.ClaimAndCommitAsync(tick, () => shop.AddOrderAsync("first"));
             shop.Database.SetConnectionString(shop.Database.GetConnectionString() + setting);
-            await shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync("second"));
+            await shop.ClaimAndCommitAsync(tick, () => shop.AddOrderAsync("second"));
         });
 
         (await RunAsync(host, attempt: 2)).Error.ShouldBe(nameof(InvalidOperationException));
@@ -71,10 +51,10 @@ public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase 
     [InlineData(false)]
     public async Task A_retry_after_a_lost_response_is_no_second_transaction(bool isByStrategy)
     {
-        await ProvisionAsync(sqlite, _job);
+        await sqlite.ResetAsync();
         IHost host = Build(Configure, TimeProvider.System, attempts: 1, async (shop, tick) =>
         {
-            Task<bool> WriteAsync() => shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync("once"));
+            Task<bool> WriteAsync() => shop.ClaimAndCommitAsync(tick, () => shop.AddOrderAsync("once"));
             if (!isByStrategy) await Should.ThrowAsync<IOException>(WriteAsync);
             (await WriteAsync()).ShouldBeFalse();
         });
@@ -90,19 +70,13 @@ public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase 
     [Fact]
     public async Task A_renamed_job_is_fenced_under_its_first_name_and_keeps_the_cause_of_an_error()
     {
-        await ProvisionAsync(sqlite, _job);
-        using IHost host = Leader.Build(_job, election => election
-            .FenceDbContext<Shop>()
-            .RunOnSchedule(Schedule.Never, RunAsync, job =>
-            {
-                job.FormerName = $"first-{_job}";
-                job.KeepErrorMessages = true;
-            })
-            .Services.AddDbContext<Shop>(options => sqlite.Configure(options)));
-        ScheduledJob job = host.Services.GetRequiredService<ScheduledJob>();
+        await sqlite.ResetAsync();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.UseInMemoryElections().AddDbContext<Shop>(options => sqlite.Configure(options)).AddTenure<Shop>($"of-{_job}")
+            .AddJob<Shop>(_job, Schedule.Never, RunAsync, job => (job.FormerName, job.Attempts) = ($"first-{_job}", 1));
+        using IHost host = builder.Build();
 
-        await job.RunNowAsync();
-        await host.StartAsync();
+        ScheduledJob job = await StartAndRequestAsync(host);
         string message = await Eventually.HasAsync(
             "the message", async token => await job.GetHistoryAsync(token) is [var run] ? run.ErrorMessage : null);
         await host.StopAsync();
@@ -110,31 +84,29 @@ public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase 
         message.ShouldContain("UNIQUE constraint failed");
         (await sqlite.ReadAsync()).ShouldBe(["seed", $"first-{_job}"]);
 
-        static async Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+        static async Task RunAsync(Shop shop, Tick tick, CancellationToken lost)
         {
-            Shop shop = services.GetRequiredService<Shop>();
-            await shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync(leadership.Token.Scope), lost);
+            await shop.ClaimAndCommitAsync(tick, () => shop.AddOrderAsync(Leadership.Current!.Token.Scope));
             shop.Entry(await shop.Orders.FirstAsync(lost)).State = EntityState.Added;
             await shop.SaveChangesAsync(lost);
         }
     }
 
-    private static async Task ProvisionAsync(Database database, string job)
+    private async Task<ScheduledJob> StartAndRequestAsync(IHost host)
     {
-        await database.ResetAsync();
-        await using Shop shop = database.Open();
-        await shop.Database.CreateFenceAsync(job);
+        await host.StartAsync();
+        ScheduledJob job = host.Services.GetRequiredService<JobSet>().GetJob(_job);
+        await Eventually.IsTrueAsync("the job exists", async token => await job.GetStatusAsync(token) is not null);
+        await job.RunNowAsync();
+        return job;
     }
 
     /// <summary>Requests a run, and returns the attempt when it has ended.</summary>
-    private static async Task<JobRun> RunAsync(IHost host, int attempt)
+    private async Task<JobRun> RunAsync(IHost host, int attempt)
     {
         using (host)
         {
-            await host.StartAsync();
-            ScheduledJob job = host.Services.GetRequiredService<ScheduledJob>();
-            await Eventually.IsTrueAsync("the job exists", async token => await job.GetStatusAsync(token) is not null);
-            await job.RunNowAsync();
+            ScheduledJob job = await StartAndRequestAsync(host);
             JobRun? run = null;
             await Eventually.IsTrueAsync("the attempt has ended", async token => (run = (await job.GetStatusAsync(token))!.Runs
                 .FirstOrDefault(each => each.IsManual && each.Tick.Attempt == attempt && each.Result != RunResult.Running)) is not null);
@@ -143,28 +115,21 @@ public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase 
         }
     }
 
-    private IHost Build(Action<DbContextOptionsBuilder> configure, TimeProvider clock, int attempts, Func<Shop, Tick, Task> work) =>
-        Leader.Build(_job, election => election
-            .FenceDbContext<Shop>()
-            .RunOnSchedule(
-                "0 0 29 2 *",
-                (services, tick, _, _) => work(services.GetRequiredService<Shop>(), tick),
-                job => (job.Attempts, job.RetryDelay) = (attempts, TimeSpan.Zero))
-            .Services.AddSingleton(clock).AddDbContext<Shop>(configure));
+    private IHost Build(Action<DbContextOptionsBuilder> configure, TimeProvider clock, int attempts, Func<Shop, Tick, Task> work)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton(clock).AddTenure<Shop>($"of-{_job}")
+            .ConfigureElections(election => election.UseInMemory().Configure(options => options.LeaseDuration = TimeSpan.FromMinutes(5)))
+            .AddJob<Shop>(
+                _job, "0 0 29 2 *", (shop, tick, _) => work(shop, tick), job => (job.Attempts, job.RetryDelay) = (attempts, TimeSpan.Zero));
+        // The interceptor that loses a commit has to follow those of the fence.
+        builder.Services.AddDbContext<Shop>(configure);
+        return builder.Build();
+    }
 
     /// <summary>A fake clock that always returns 1 June of the given year.</summary>
     private sealed class Calendar(int year) : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => new(year, 6, 1, 0, 0, 0, TimeSpan.Zero);
-    }
-
-#pragma warning disable IDE0040 // On the page, the class is not nested.
-    sealed class NightlyReport(Shop shop) : IScheduledWork
-    {
-        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            await shop.Database.ExecuteOnceAsync(tick, async token =>
-            {
-                shop.Add(new Report { Time = tick.Time, Orders = await shop.Orders.CountAsync(token) });
-            }, lost);
     }
 }

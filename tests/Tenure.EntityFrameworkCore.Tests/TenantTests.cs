@@ -196,6 +196,6 @@ public sealed class TenantTests(PostgresDatabase postgres, MariaDatabase maria, 
     static Task ProvisionAsync(Shop shop, CancellationToken lost) => shop.Database.ExecuteUnfencedAsync(async token =>
     {
         await shop.Database.EnsureCreatedAsync(token);
-        await shop.Database.CreateGroupFenceAsync("billing", cancellationToken: token);
+        await shop.ProvisionGroupAsync("billing");
     }, lost);
 }

@@ -7,18 +7,18 @@ public sealed class WorkTesterTests(PostgresDatabase postgres, SqliteDatabase sq
     : IClassFixture<PostgresDatabase>, IClassFixture<SqliteDatabase>
 {
     [SkippableTheory]
-    [InlineData("set", true, false)]
+    [InlineData("tenant job", true, false)]
     [InlineData("job", true, false)]
     [InlineData("leader", true, false)]
     [InlineData("group", true, false)]
     [InlineData("group", false, false)]
-    [InlineData("set", false, true)]
+    [InlineData("tenant job", false, true)]
     [InlineData("leader", false, true)]
     [InlineData("group", true, true)]
     public async Task Only_a_present_leader_writes(string kind, bool isPostgres, bool isPerTenant)
     {
         Database database = isPostgres ? postgres : sqlite;
-        string name = $"{kind}-{isPerTenant}";
+        string name = $"{kind.Replace(' ', '-')}-{isPerTenant}";
         await database.ResetAsync();
         await using Shop shop = database.Open();
         SqlFence fence = kind == "group" ? SqlFence.ForGroup(name) : new SqlFence(name);
@@ -30,7 +30,7 @@ public sealed class WorkTesterTests(PostgresDatabase postgres, SqliteDatabase sq
 
         ServiceCollection all = new();
         all.AddWorkTester().AddDbContext<Shop>(options => database.Configure(options));
-        Register(all, kind, name).FenceDbContext<Shop>(new() { PerTenant = isPerTenant });
+        Register(all, kind, name, isPerTenant);
         await using ServiceProvider services = all.BuildServiceProvider(validateScopes: true);
         WorkTester tester = services.GetRequiredService<WorkTester>();
 
@@ -44,8 +44,8 @@ public sealed class WorkTesterTests(PostgresDatabase postgres, SqliteDatabase sq
 
         Task RunAsync() => kind switch
         {
-            "set" => tester.RunJobAsync("bill", "a/b"),
-            "job" => tester.RunJobAsync(name),
+            "tenant job" => tester.RunJobAsync("bill", "a/b"),
+            "job" => tester.RunJobAsync("report"),
             "leader" => tester.RunLeaderWorkAsync(name),
             _ => tester.RunGroupWorkAsync(name, "acme"),
         };
@@ -55,14 +55,13 @@ public sealed class WorkTesterTests(PostgresDatabase postgres, SqliteDatabase sq
     public async Task A_filter_can_commit_the_tick_around_its_work()
     {
         await sqlite.ResetAsync();
-        await using (Shop shop = sqlite.Open()) await shop.Database.CreateFenceAsync("strict");
-        await using ServiceProvider services = new ServiceCollection()
-            .AddSingleton<TimeProvider>(new FakeTimeProvider(DateTimeOffset.UtcNow))
+        ServiceCollection all = new();
+        all.AddSingleton<TimeProvider>(new FakeTimeProvider(DateTimeOffset.UtcNow))
             .AddWorkTester().AddDbContext<Shop>(options => sqlite.Configure(options))
-            .AddJobs("strict").FenceDbContext<Shop>().WithStrictFencing()
-            .Add("order", "@daily", (scope, _, _, _) => scope.GetRequiredService<Shop>().AddOrderAsync("once"))
-            .AddRunFilter((run, next) => run.Services.GetRequiredService<Shop>().Database.ExecuteOnceAsync(run.Tick!, _ => next(run)))
-            .Services.BuildServiceProvider();
+            .AddTenure<Shop>("filtered")
+            .AddJob<Shop>("order", "@daily", (shop, _) => shop.AddOrderAsync("once"))
+            .AddFilter((run, next) => run.Services.GetRequiredService<Shop>().ClaimAndCommitAsync(run.Tick!, () => next(run)));
+        await using ServiceProvider services = all.BuildServiceProvider();
         Tick tick = new("order", services.GetRequiredService<TimeProvider>().GetUtcNow());
 
         await services.GetRequiredService<WorkTester>().RunJobAsync(tick);
@@ -73,14 +72,21 @@ public sealed class WorkTesterTests(PostgresDatabase postgres, SqliteDatabase sq
             .Message.ShouldContain("an earlier test has committed it");
     }
 
-    private static LeaderElectionBuilder Register(IServiceCollection services, string kind, string name) => kind switch
+    private static void Register(IServiceCollection services, string kind, string name, bool isPerTenant)
     {
-        "set" => services.AddJobs(name).AddForEach("bill", (_, _) => throw new IOException(), (scope, _, _, _) => WriteAsync(scope)),
-        "job" => services.AddLeaderElection(name).RunOnSchedule("@daily", (scope, _, _, _) => WriteAsync(scope)),
-        "leader" => services.AddLeaderElection(name)
-            .RunWhileLeader((_, _) => Task.CompletedTask).RunWhileLeader((scope, _, _) => WriteAsync(scope)),
-        _ => services.AddLeaderElection(name).RunForEachName((_, _) => throw new IOException(), (scope, _, _, _) => WriteAsync(scope)),
-    };
+        if (kind is "job" or "tenant job")
+        {
+            services.AddTenure<Shop>(name).Configure(options => options.Fence.PerTenant = isPerTenant)
+                .UseTenants<Shop>((_, _) => throw new IOException())
+                .AddTenantJob<IServiceProvider>("bill", "@daily", (scope, _, _) => WriteAsync(scope))
+                .AddJob<IServiceProvider>("report", "@daily", (scope, _) => WriteAsync(scope));
+            return;
+        }
+
+        LeaderElectionBuilder election = services.AddLeaderElection(name).FenceDbContext<Shop>(new() { PerTenant = isPerTenant });
+        if (kind == "leader") election.RunWhileLeader((_, _) => Task.CompletedTask).RunWhileLeader((scope, _, _) => WriteAsync(scope));
+        else election.RunForEachName((_, _) => throw new IOException(), (scope, _, _, _) => WriteAsync(scope));
+    }
 
     private static async Task WriteAsync(IServiceProvider scope)
     {

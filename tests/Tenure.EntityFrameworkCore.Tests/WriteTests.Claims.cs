@@ -15,7 +15,6 @@ public abstract partial class WriteTests<TDatabase>
 
         await BillAsync(day: 1, commits: false);
         foreach (int day in (int[])[1, 1, 2, 1]) await BillAsync(day, commits: true);
-        await leader.InWorkAsync(shop => shop.Database.ExecuteOnceAsync(TickOf(leader, 2), _ => shop.AddOrderAsync("again")));
         await leader.SupersedeAsync();
 
         await Should.ThrowAsync<FenceRefusedException>(() => BillAsync(day: 3, commits: true));
@@ -29,6 +28,24 @@ public abstract partial class WriteTests<TDatabase>
             if (await shop.Database.ClaimOnceAsync(TickOf(leader, day))) await shop.AddOrderAsync($"day {day}");
             if (commits) await (own?.CommitAsync() ?? transaction.CommitAsync());
         });
+    }
+
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_execution_strategy_finds_a_lost_commit_done_and_repeats_no_claim_in_its_context(bool isCommitted)
+    {
+        await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().Services
+            .AddDbContext<Shop>(options => FailingCommit.Configure(options, database, isCommitted)));
+
+        await leader.InWorkAsync(async shop =>
+        {
+            Task<bool> claim = shop.ClaimAndCommitAsync(TickOf(leader, 1), () => shop.AddOrderAsync("once"));
+            if (isCommitted) (await claim).ShouldBeFalse();
+            else (await Should.ThrowAsync<InvalidOperationException>(claim)).Message.ShouldContain("retry in a new scope");
+        });
+
+        (await database.ReadAsync()).ShouldBe(isCommitted ? ["seed", "once"] : ["seed"]);
     }
 
     [SkippableFact]
@@ -56,8 +73,12 @@ public abstract partial class WriteTests<TDatabase>
     {
         await using Leader leader = await Leader.StartAsync(database);
 
+        (await Should.ThrowAsync<InvalidOperationException>(leader.InRequestAsync(shop => shop.Database.ClaimOnceAsync(TickOf(leader, 1)))))
+            .Message.ShouldContain("Call ClaimOnceAsync in the leader work");
         await leader.InWorkAsync(async shop =>
         {
+            (await Should.ThrowAsync<ArgumentException>(() => shop.Database.ClaimOnceAsync(new Tick("other", default))))
+                .Message.ShouldContain("belongs to the job 'other'");
             await ShouldRefuseAsync("has no transaction");
             await using IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync();
             shop.Add(new Order { Text = "early" });
@@ -77,4 +98,6 @@ public abstract partial class WriteTests<TDatabase>
 
         (await database.ReadAsync()).ShouldBe(["seed"]);
     }
+
+    private static Tick TickOf(Leader leader, int day) => new(leader.Election, DateTimeOffset.UnixEpoch.AddDays(day));
 }

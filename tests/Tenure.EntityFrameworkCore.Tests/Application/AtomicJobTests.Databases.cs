@@ -54,6 +54,22 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         (await Database.ReadAsync()).ShouldBe(["seed", "on"]);
     }
 
+    [SkippableTheory]
+    [InlineData("SET")]
+    [InlineData("SET LOCAL")]
+    public async Task A_tick_that_changes_its_search_path_has_one_effect(string command)
+    {
+        await using AtomicHost host = new(Database);
+        await host.StartAsync(job => job.Shop.Database.ExecuteSqlRawAsync(
+            command + " search_path = acme; INSERT INTO public.orders (text) VALUES ('tick')"));
+        Tick tick = new(host.Name, DateTimeOffset.UtcNow.AddMinutes(-1));
+
+        await host.Tester.RunJobAsync(tick);
+        await host.Tester.RunJobAsync(new Tick(tick.Job, tick.Time, attempt: 2));
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "tick"]);
+    }
+
     [SkippableFact]
     public async Task A_session_that_the_server_has_ended_is_not_blamed_on_the_job()
     {
@@ -63,6 +79,7 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         {
             await job.Shop.AddOrderAsync("before");
             await Record.ExceptionAsync(() => job.Shop.Database.ExecuteSqlRawAsync("SELECT pg_terminate_backend(pg_backend_pid())"));
+            await Record.ExceptionAsync(() => job.Shop.Database.GetDbConnection().ExecuteAsync(Insert, new { text = "after" }));
         }));
 
         failure.Message.ShouldNotContain("register it with AddJob");

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Globalization;
 using Dapper;
 using Npgsql;
 
@@ -44,35 +43,27 @@ public abstract class DatabaseTests<TServer>(TServer server) : IClassFixture<TSe
         (await database.ReadAsync()).ShouldBeEmpty();
     }
 
-    /// <summary>Each host in turn runs beside the one before it, and then alone.</summary>
+    /// <summary>Earlier releases have stored these names, and their replicas must meet the new ones under them.</summary>
     [SkippableFact]
-    [Trait("Category", "All")]
-    public async Task Replicas_of_the_released_calls_and_of_AddTenure_share_their_leader_ticks_and_steps()
+    public async Task Leaders_ticks_and_steps_keep_their_stored_names_and_their_backend()
     {
         NewDatabase database = await NewDatabaseAsync();
-        await using (Shop shop = database.Open())
-        {
-            await shop.Database.EnsureCreatedAsync();
-            foreach (string fence in new[] { "shop", "relay" }) await shop.Database.CreateFenceAsync(fence);
-        }
+        await using Replica application = await database.StartAsync(services => services.AddTenure<Shop>("shop").MigrateAtStartup()
+            .SeedAtStartup<Clerk>("seed", "1", (clerk, _) => clerk.WriteAsync("seed"))
+            .AddAtomicJob<Clerk>("billing", "@every 1s", (clerk, _) => clerk.WriteAsync("tick"))
+            .RunWhileLeader<Clerk>("relay", (clerk, _) => clerk.WriteAsync(Leadership.Current!.Token.Holder)));
+        await Eventually.IsTrueAsync("all have written", async _ => (await database.ReadAsync()).Distinct().Count() == 3);
 
-        Rollout rollout = new(database);
-        await using Replica old = await database.StartAsync(services => rollout.AddReleased(services, "old"));
-        await rollout.WaitForAllWorkOfAsync("old");
-        await using Replica moved = await database.StartAsync(services => rollout.AddTenure(services, "moved"));
-        await rollout.ReplaceAsync(old, by: "moved");
-        await using Replica back = await database.StartAsync(services => rollout.AddReleased(services, "back"));
-        await rollout.ReplaceAsync(moved, by: "back");
-        await back.DisposeAsync();
+        await using Replica other = await database.StartAsync(services => database.UseDefaultBackend(services.AddLeaderElection("relay")));
+        LeaderInfo? leader = await other.Services.Election("relay").GetLeaderAsync();
 
-        string[] rows = await database.ReadAsync();
-        rows.Where(row => !row.StartsWith("tick", StringComparison.Ordinal)).ShouldBe(
-            ["index by old", "seed by old", "relay seed by old", "lead by old", "new seed by moved", "lead by moved", "lead by back"]);
-        long[] ticks = [.. rows.Select(row => row.Split(' ')).Where(words => words[0] == "tick").Select(words => Number(words[1]))];
-        ticks.ShouldBe(ticks.Select((_, index) => ticks[0] + index));
-        rollout.MostLeaders.ShouldBe(1);
-
-        static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+        (await database.ReadAsync()).ShouldContain(leader.ShouldNotBeNull().CandidateId);
+        await using Shop shop = database.Open();
+        DbConnection connection = shop.Database.GetDbConnection();
+        (await connection.QueryAsync<string>("SELECT scope FROM tenure_fence"))
+            .ShouldBe(["shop", "shop#billing", "billing", "shop#shop.startup.seed", "shop.startup.seed", "relay"], ignoreOrder: true);
+        (await connection.QueryAsync<string>("SELECT DISTINCT scope FROM tenure_fence_position"))
+            .ShouldBe(["billing", "shop.startup.seed"], ignoreOrder: true);
     }
 
     [SkippableFact]

@@ -67,11 +67,11 @@ public sealed class OnSqlite : Server
 
 /// <param name="ConnectionString">Names the database.</param>
 /// <param name="Use">Chooses the provider for a connection string.</param>
-/// <param name="UseReleasedBackend">Puts an election of <c>AddLeaderElection</c> where <c>AddTenure</c> must look for it.</param>
+/// <param name="UseDefaultBackend">Puts an election of <c>AddLeaderElection</c> where <c>AddTenure</c> must look for it.</param>
 public sealed record NewDatabase(
     string ConnectionString,
     Action<DbContextOptionsBuilder, string> Use,
-    Func<LeaderElectionBuilder, LeaderElectionBuilder> UseReleasedBackend)
+    Func<LeaderElectionBuilder, LeaderElectionBuilder> UseDefaultBackend)
 {
     public void Configure(DbContextOptionsBuilder options) => Use(TestContext.AllowMany(options), ConnectionString);
 

@@ -3,6 +3,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Npgsql;
+using Tenure.Jobs;
+using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore.Tests.Application;
 
@@ -101,17 +103,20 @@ public abstract class SharedDatabaseTests<TServer>(TServer server) : IClassFixtu
         static TenureBuilder After(IServiceCollection services) => Job(services.AddTenure<Shop>("billing"), "outbox");
     }
 
-    /// <summary>Like earlier versions of <c>AddTenure</c>, <c>AddJobs</c> stores no owner.</summary>
+    /// <summary>Earlier releases have stored jobs, but not the owners of their names.</summary>
     [SkippableTheory]
     [InlineData("outbox")]
     [InlineData("outbox:acme")]
     public async Task The_record_of_a_job_shows_its_application(string job)
     {
         NewDatabase database = await CreateAsync();
-        await using Replica first = await database.StartAsync(services => database.UseReleasedBackend(services.AddJobs("shop"))
-            .Add(job, "@yearly", (_, _, _, _) => Task.CompletedTask));
-        await Eventually.IsTrueAsync("the job is stored and listed", async token => await first.Job(job).GetStatusAsync(token) is not null
-            && (await new Jobs.JobCatalog(first.Services.Election("shop")).ReadNamesAsync(token)).Contains(job));
+        Func<TenureBuilder, string, TenureBuilder> add = job == "outbox" ? Job : TenantJob;
+        await using Replica first = await database.StartAsync(services => add(services.AddTenure<Shop>("shop"), "outbox"));
+        await Eventually.IsTrueAsync("the job is stored and listed", async token =>
+            await first.Services.GetRequiredService<JobSet>().GetJob(job).GetStatusAsync(token) is not null
+            && (await new JobCatalog(first.Services.Election("shop")).ReadNamesAsync(token)).Contains(job));
+        using LeaderElection candidate = first.Services.Election("shop").OpenJob(ApplicationsRecord.Election);
+        await new ApplicationsRecord(candidate).UpdateAsync(_ => new Applications("", []), CancellationToken.None);
 
         (await RefusalAsync(database, services => TenantJob(services.AddTenure<Shop>("billing"), "outbox"))).ShouldBe(Taken);
         await RunAsync(database, services => TenantJob(services.AddTenure<Shop>("shop"), "outbox"));
@@ -152,7 +157,7 @@ public abstract class SharedDatabaseTests<TServer>(TServer server) : IClassFixtu
         NewDatabase database = await CreateAsync();
 
         Exception failure = await Should.ThrowAsync<StartupStepException>(() => database.StartAsync(services => services
-            .AddTenure<Shop>("shop").ConfigureElections(election => database.UseReleasedBackend(election))
+            .AddTenure<Shop>("shop").ConfigureElections(election => database.UseDefaultBackend(election))
             .MigrateAtStartup().Configure(options => options.CreateTables = false)));
 
         failure.Message.ShouldMatch("CreateTable is (off|false)");

@@ -14,6 +14,8 @@ public sealed class BillingDatabase : IAsyncLifetime
     /// <summary>What the last host has logged about its fence.</summary>
     public IEnumerable<string> Warnings => _log.Texts;
 
+    public IEnumerable<string> UnprotectedWrites => _log.TextsOf("WriteNotProtected");
+
     public void Configure(DbContextOptionsBuilder options) => TestContext.AllowMany(options)
         .UseNpgsql(ConnectionString, npgsql => npgsql.EnableRetryOnFailure(3, TimeSpan.Zero, errorCodesToAdd: null));
 
@@ -27,14 +29,24 @@ public sealed class BillingDatabase : IAsyncLifetime
 
     /// <summary>Returns the results of the attempts, of which there are at most two.</summary>
     public async Task<string> RunAsync(
-        Func<JobCall, Task> work, Action<LeaderElectionBuilder>? register = null, Func<Task>? beforeStop = null)
+        Func<JobCall, Task> work, Action<IServiceCollection>? register = null, Func<Task>? beforeStop = null, bool isAtomic = false)
     {
         string name = await ResetAsync();
-        using IHost host = Leader.Build(
-            name, Register, builder => builder.Logging.AddProvider(_log));
-        ScheduledJob job = host.Services.GetRequiredService<ScheduledJob>();
-        await job.RunNowAsync();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Logging.AddProvider(_log);
+        TenureBuilder tenure = builder.Services.AddDbContext<Billing>(Configure).AddDbContext<Accounting>(Configure)
+            .UseInMemoryElections().AddTenure<Billing>($"of-{name}")
+            .ConfigureElections(election => election.Configure(options => options.LeaseDuration = TimeSpan.FromMinutes(5)))
+            .Configure(options => options.ConfigureJobDefaults(job => (job.Attempts, job.RetryDelay) = (2, TimeSpan.Zero)));
+        _ = isAtomic
+            ? tenure.AddAtomicJob<IServiceProvider>(name, Schedule.Never, CallAsync)
+            : tenure.AddJob<IServiceProvider>(name, Schedule.Never, CallAsync);
+        register?.Invoke(builder.Services);
+        using IHost host = builder.Build();
         await host.StartAsync();
+        ScheduledJob job = host.Services.GetRequiredService<JobSet>().GetJob(name);
+        await Eventually.IsTrueAsync("the job exists", async token => await job.GetStatusAsync(token) is not null);
+        await job.RunNowAsync();
         RunResult[] results = [];
         await Eventually.IsTrueAsync("the tick is over", async token =>
         {
@@ -47,16 +59,13 @@ public sealed class BillingDatabase : IAsyncLifetime
         await host.StopAsync();
         return string.Join(' ', results);
 
-        void Register(LeaderElectionBuilder election)
-        {
-            election.Services.AddDbContext<Billing>(Configure).AddDbContext<Accounting>(Configure);
-            election.FenceDbContext<Billing>().RunOnSchedule(
-                Schedule.Never,
-                (services, tick, leadership, lost) => work(new JobCall(services, tick, leadership, lost)),
-                options => (options.Attempts, options.RetryDelay) = (2, TimeSpan.Zero));
-            register?.Invoke(election);
-        }
+        Task CallAsync(IServiceProvider services, Tick tick, CancellationToken lost) =>
+            work(new(services, tick, Leadership.Current!, lost));
     }
+
+    /// <summary>Leaves <see cref="Accounting"/> without a fence, because nothing shows that it has the same server.</summary>
+    public void MisspellAccounting(IServiceCollection services) => services.ConfigureDbContext<Accounting>(
+        options => options.UseNpgsql(ConnectionString.Replace("127.0.0.1", "localhost", StringComparison.Ordinal)));
 
     /// <summary>Returns the customer's balance and tags, and the amounts of the invoices.</summary>
     public async Task<string> ReadAsync()
@@ -97,8 +106,9 @@ public sealed record JobCall(IServiceProvider Services, Tick Tick, Leadership Le
 
     public Accounting Accounting => Services.GetRequiredService<Accounting>();
 
-    /// <summary>It omits the optional token.</summary>
-    public Task<bool> OnceAsync(Func<Task> work) => Db.Database.ExecuteOnceAsync(Tick, _ => work());
+    public SqlFence Fence => Services.GetRequiredService<SqlFence>();
+
+    public Task<bool> ClaimAsync(Func<Task> work) => Db.ClaimAndCommitAsync(Tick, work);
 }
 
 /// <summary>The classes of this folder share one server.</summary>

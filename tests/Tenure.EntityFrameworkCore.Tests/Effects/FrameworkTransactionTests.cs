@@ -14,8 +14,8 @@ using Wolverine.Postgresql;
 namespace Tenure.EntityFrameworkCore.Tests.Effects;
 
 /// <summary>
-/// Ticks that are claimed in the transactions of the real frameworks, in strict mode and with retries on. Each loses
-/// its connection before the commit, or fails after it.
+/// Ticks that are claimed in the transactions of the real frameworks, with retries on. Each loses its connection before the
+/// commit, or fails after it.
 /// </summary>
 [Collection(nameof(BillingDatabase))]
 public sealed class FrameworkTransactionTests(BillingDatabase database)
@@ -38,7 +38,7 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
         string sent = $"wolverine_queues.wolverine_queue_{queue}";
 
         await RunAsync(
-            queue == "delegate" ? PublishInDelegateAsync : Run<BillWithWolverine>,
+            queue == "delegate" ? PublishInDelegateAsync : job => Create<BillWithWolverine>(job).RunAsync(job.Tick, job.Lost),
             failsAfterCommit: queue == "after",
             services => services.AddWolverine(ExtensionDiscovery.ManualOnly, options =>
             {
@@ -57,7 +57,7 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
         static async Task PublishInDelegateAsync(JobCall job)
         {
             IDbContextOutbox<Billing> outbox = job.Services.GetRequiredService<IDbContextOutbox<Billing>>();
-            await job.OnceAsync(async () =>
+            await job.Db.Database.ExecuteFencedAsync(async _ =>
             {
                 await outbox.PublishAsync(new Billed(job.Tick.Time));
                 await job.Db.AddInvoiceAsync();
@@ -80,7 +80,7 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
                 // CAP creates its tables in the background.
                 await Eventually.IsTrueAsync(
                     "CAP has its tables", async _ => await CountAsync($"pg_tables WHERE schemaname = '{schema}'") > 1);
-                await Run<BillWithCap>(job);
+                await Create<BillWithCap>(job).RunAsync(job.Tick, job.Lost);
             },
             failsAfterCommit,
             services => services.AddSingleton(new CapMessageQueueMakerService("stand-in"))
@@ -98,7 +98,7 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
         async job =>
         {
             (_, Tick tick, Leadership leadership, CancellationToken lost) = job;
-            SqlFence fence = new(tick.Job);
+            SqlFence fence = job.Fence;
             await using NpgsqlConnection connection = new(database.ConnectionString);
             await connection.OpenAsync();
             const string AddInvoice = """INSERT INTO "Invoices" ("CustomerId", "Cents", "Version") VALUES (1, 5, '')""";
@@ -111,9 +111,7 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
         failsAfterCommit: true,
         _ => { });
 
-    private static Task Run<TWork>(JobCall job)
-        where TWork : IScheduledWork =>
-        ActivatorUtilities.CreateInstance<TWork>(job.Services).RunAsync(job.Tick, job.Leadership, job.Lost);
+    private static T Create<T>(JobCall job) => ActivatorUtilities.CreateInstance<T>(job.Services);
 
     private async Task RunAsync(
         Func<JobCall, Task> work, bool failsAfterCommit, Action<IServiceCollection> register, Func<Task>? beforeStop = null)
@@ -127,14 +125,14 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
                 if (error is not null) errors.Add(error);
                 if (error is not null || job.Tick.Attempt == 1) throw new FormatException();
             },
-            election => register(
-                election.WithStrictFencing().Services.ConfigureDbContext<Billing>(options => options.AddInterceptors(fault))),
+            services => register(services.ConfigureDbContext<Billing>(options => options.AddInterceptors(fault))),
             beforeStop);
 
         attempts.ShouldBe("Failed Succeeded", string.Join('\n', errors));
         errors.Count.ShouldBe(failsAfterCommit ? 0 : 1);
         errors.ShouldAllBe(error => error is PostgresException || error.Message.Contains("retry in a new scope"));
         (await database.ReadAsync()).ShouldBe("0: 1 5");
+        database.UnprotectedWrites.ShouldBeEmpty();
     }
 
     private async Task<int> CountAsync(string rows)
@@ -202,9 +200,9 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
         }
     }
 
-    sealed class BillWithWolverine(Billing db, IDbContextOutbox<Billing> outbox) : IScheduledWork
+    sealed class BillWithWolverine(Billing db, IDbContextOutbox<Billing> outbox)
     {
-        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+        public async Task RunAsync(Tick tick, CancellationToken lost) =>
             await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
             {
                 await using var transaction = await db.Database.BeginTransactionAsync(lost);
@@ -215,9 +213,9 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
             });
     }
 
-    sealed class BillWithCap(Billing db, ICapPublisher publisher) : IScheduledWork
+    sealed class BillWithCap(Billing db, ICapPublisher publisher)
     {
-        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+        public async Task RunAsync(Tick tick, CancellationToken lost) =>
             await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
             {
                 await using var transaction = db.Database.BeginTransaction(publisher);

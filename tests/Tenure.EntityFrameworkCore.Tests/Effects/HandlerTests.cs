@@ -1,7 +1,4 @@
 using Dapper;
-using Microsoft.EntityFrameworkCore.Storage;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Tenure.EntityFrameworkCore.Tests.Effects;
 
@@ -12,17 +9,16 @@ public sealed class HandlerTests(BillingDatabase database)
     private const string Insert = """INSERT INTO "Invoices" ("CustomerId", "Cents", "Version") VALUES (1, 5, '')""";
 
     [SkippableTheory]
-    [InlineData("ExecuteOnceAsync", "LINQ")]
-    [InlineData("ExecuteOnceAsync", "SQL")]
-    [InlineData("ExecuteOnceAsync", "another module")]
-    [InlineData("ExecuteOnceAsync", "new")]
-    [InlineData("ExecuteOnceAsync", "a callback")]
-    [InlineData("ExecuteFencedAsync", "LINQ")]
     [InlineData("ClaimOnceAsync", "LINQ")]
+    [InlineData("ClaimOnceAsync", "SQL")]
+    [InlineData("ClaimOnceAsync", "another module")]
+    [InlineData("ClaimOnceAsync", "new")]
+    [InlineData("ClaimOnceAsync", "a callback")]
+    [InlineData("ExecuteFencedAsync", "LINQ")]
     [InlineData("SqlFence", "LINQ")]
     public async Task A_read_that_misses_the_writes_of_the_run_causes_one_warning(string transaction, string read)
     {
-        (await database.RunAsync(BillAsync, Strict)).ShouldBe("Succeeded");
+        (await database.RunAsync(BillAsync)).ShouldBe("Succeeded");
 
         string context = read == "another module" ? "Accounting" : "Billing";
         database.Warnings.ShouldHaveSingleItem().ShouldMatch($"'job-.*' reads with an instance of {context} .*AddAtomicJob");
@@ -32,24 +28,14 @@ public sealed class HandlerTests(BillingDatabase database)
             await using Billing own = database.Open();
             await (transaction switch
             {
-                "ExecuteOnceAsync" => job.OnceAsync(() => ThenReadAsync(job.Db.AddInvoiceAsync())),
+                "ClaimOnceAsync" => job.ClaimAsync(() => ThenReadAsync(job.Db.AddInvoiceAsync())),
                 "ExecuteFencedAsync" => job.Db.Database.ExecuteFencedAsync(
                     token => ThenReadAsync(job.Db.Database.ExecuteSqlRawAsync(Insert, token))),
-                "ClaimOnceAsync" => job.Db.Database.CreateExecutionStrategy().ExecuteAsync(ClaimAsync),
-                _ => new SqlFence(job.Tick.Job).ExecuteOnceAsync(
+                _ => job.Fence.ExecuteAsync(
                     own.Database.GetDbConnection(),
                     job.Leadership.Token,
-                    job.Tick,
                     (connection, _, _) => ThenReadAsync(connection.ExecuteAsync(Insert))),
             });
-
-            async Task ClaimAsync()
-            {
-                await using IDbContextTransaction begun = await job.Db.Database.BeginTransactionAsync();
-                await job.Db.Database.ClaimOnceAsync(job.Tick);
-                await ThenReadAsync(job.Db.AddInvoiceAsync());
-                await begun.CommitAsync();
-            }
 
             async Task ThenReadAsync(Task write)
             {
@@ -60,31 +46,11 @@ public sealed class HandlerTests(BillingDatabase database)
     }
 
     [SkippableFact]
-    public async Task A_read_that_misses_the_writes_of_a_data_step_causes_a_warning()
-    {
-        LineLog log = Leader.NewDependencyLog();
-        using IHost host = Leader.Build(
-            await database.ResetAsync(),
-            election => election.FenceDbContext<Billing>()
-                .ExecuteOnceAtStartup<Billing>("seed", "1", async (services, db, _) =>
-                {
-                    await db.AddInvoiceAsync();
-                    await CountAsync(services, "LINQ");
-                })
-                .Services.AddDbContext<Billing>(database.Configure),
-            builder => builder.Logging.AddProvider(log));
-
-        await host.RunStartupStepsAsync();
-
-        log.Texts.ShouldHaveSingleItem().ShouldMatch("startup.seed' reads with an instance of Billing .*SeedAtStartup");
-    }
-
-    [SkippableFact]
     public async Task A_read_that_misses_nothing_or_is_meant_to_causes_no_warning()
     {
         (await database.RunAsync(async job =>
         {
-            await job.OnceAsync(async () =>
+            await job.ClaimAsync(async () =>
             {
                 await job.Db.Invoices.FromSqlRaw("""SELECT * FROM "Invoices" FOR UPDATE""").ToListAsync();
                 await CountAsync(job.Services, "LINQ");
@@ -104,90 +70,13 @@ public sealed class HandlerTests(BillingDatabase database)
     [InlineData("SaveChanges")]
     [InlineData("SQL")]
     [InlineData("a callback")]
-    public async Task A_handler_may_write_during_ExecuteFencedAsync_in_strict_mode(string way)
+    public async Task A_handler_may_write_during_ExecuteFencedAsync_without_a_warning(string way)
     {
-        (await database.RunAsync(job => job.Db.Database.ExecuteFencedAsync(_ => WriteAsync(job, way)), Strict)).ShouldBe("Succeeded");
+        (await database.RunAsync(job => job.Db.Database.ExecuteFencedAsync(_ => WriteAsync(job, way)))).ShouldBe("Succeeded");
 
         (await database.ReadAsync()).ShouldBe("0: 1 5");
         database.Warnings.ShouldBeEmpty();
     }
-
-    [SkippableTheory]
-    [InlineData("afterwards", "0: 1")]
-    [InlineData("another module", "0: 1")]
-    [InlineData("before a tick", "0: 1 5")]
-    public async Task Strict_mode_still_refuses_what_ExecuteFencedAsync_does_not_cover(string way, string rows)
-    {
-        (await database.RunAsync(
-            async job =>
-            {
-                await job.Db.Database.ExecuteFencedAsync(_ => way == "afterwards" ? Task.CompletedTask : WriteAsync(job, way));
-                await (way == "afterwards" ? WriteAsync(job, way) : job.OnceAsync(job.Db.AddInvoiceAsync));
-            },
-            Strict)).ShouldBe("Failed");
-
-        (await database.ReadAsync()).ShouldBe(rows);
-    }
-
-    [SkippableTheory]
-    [InlineData("SaveChanges", true)]
-    [InlineData("SaveChanges", false)]
-    [InlineData("another module", false)]
-    public async Task A_refusal_ends_a_loop_that_catches_it_and_the_attempts(string way, bool watchesToken)
-    {
-        int mails = 0;
-
-        (await database.RunAsync(
-            job => job.OnceAsync(async () =>
-            {
-                for (int customer = 0; customer < 3; customer++) await Record.ExceptionAsync(() => NotifyAsync(job));
-            }),
-            Strict)).ShouldBe("Failed");
-
-        mails.ShouldBe(1);
-
-        async Task NotifyAsync(JobCall job)
-        {
-            if (watchesToken) job.Lost.ThrowIfCancellationRequested();
-            else await job.Db.Customers.CountAsync();
-            mails++;
-            await WriteAsync(job, way);
-        }
-    }
-
-    [SkippableFact]
-    public async Task A_refusal_that_follows_a_failure_of_the_tick_leaves_its_attempts()
-    {
-        (await database.RunAsync(
-            async job =>
-            {
-                Task tick = job.OnceAsync(() => job.Tick.Attempt == 1 ? throw new FormatException() : job.Db.AddInvoiceAsync());
-                if (await Record.ExceptionAsync(() => tick) is not null) await WriteAsync(job, "SaveChanges");
-            },
-            Strict)).ShouldBe("Failed Succeeded");
-    }
-
-    [SkippableFact]
-    public async Task A_tester_gets_the_refusal_and_not_the_cancellation_that_follows_it()
-    {
-        await using ServiceProvider services = new ServiceCollection().AddWorkTester().AddDbContext<Billing>(database.Configure)
-            .AddJobs(await database.ResetAsync()).FenceDbContext<Billing>().WithStrictFencing()
-            .Add("bill", "@daily", RunAsync, job => job.Attempts = 3)
-            .Services.BuildServiceProvider();
-        WorkTester tester = services.GetRequiredService<WorkTester>();
-
-        (await Should.ThrowAsync<InvalidOperationException>(tester.RunJobAsync("bill"))).Message.ShouldContain("has strict fencing");
-
-        tester.WouldRetry.ShouldBeFalse();
-
-        static async Task RunAsync(IServiceProvider scope, Tick tick, Leadership leadership, CancellationToken lost)
-        {
-            await Record.ExceptionAsync(scope.GetRequiredService<Billing>().AddInvoiceAsync);
-            lost.ThrowIfCancellationRequested();
-        }
-    }
-
-    private static void Strict(LeaderElectionBuilder election) => election.WithStrictFencing();
 
     private static async Task WriteAsync(JobCall job, string way)
     {
@@ -197,7 +86,6 @@ public sealed class HandlerTests(BillingDatabase database)
         {
             "SQL" => handler.Db.Database.ExecuteSqlRawAsync(Insert),
             "a callback" => InCallbackAsync(() => handler.Db.AddInvoiceAsync()),
-            "another module" => handler.Accounting.AddInvoiceAsync(),
             _ => handler.Db.AddInvoiceAsync(),
         });
     }

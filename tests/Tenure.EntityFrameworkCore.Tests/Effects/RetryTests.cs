@@ -25,12 +25,12 @@ public sealed class RetryTests(BillingDatabase database)
             Billing db = job.Db;
             Invoice? invoice = program == "loads inside" ? null : await db.Invoices.SingleAsync();
             Customer? loaded = program.EndsWith("graph", StringComparison.Ordinal) ? await db.Customers.SingleAsync() : null;
-            await job.OnceAsync(async () =>
+            await db.Database.ExecuteFencedAsync(async token =>
             {
                 switch (program)
                 {
                     case "loads inside":
-                        (await db.Customers.Include(each => each.Invoices).SingleAsync()).Invoices.Add(new() { Cents = 5 });
+                        (await db.Customers.Include(each => each.Invoices).SingleAsync(token)).Invoices.Add(new() { Cents = 5 });
                         break;
                     case "changes a scalar":
                         invoice!.Cents += 2;
@@ -43,7 +43,7 @@ public sealed class RetryTests(BillingDatabase database)
                         db.Remove(invoice!);
                         break;
                     case "loads the principal":
-                        (await db.Customers.SingleAsync()).Balance++;
+                        (await db.Customers.SingleAsync(token)).Balance++;
                         invoice!.Cents += 2;
                         break;
                     default:
@@ -51,7 +51,7 @@ public sealed class RetryTests(BillingDatabase database)
                         break;
                 }
 
-                await db.SaveChangesAsync();
+                await db.SaveChangesAsync(token);
                 await FailOnceAsync(db);
             });
         })).ShouldBe(InPlace, string.Concat(database.Warnings));
@@ -77,23 +77,24 @@ public sealed class RetryTests(BillingDatabase database)
             Customer customer = await db.Customers.SingleAsync();
             Invoice untracked = await db.Invoices.AsNoTracking().SingleAsync();
             if (changed == "untracked entity") db.ChangeTracker.Clear();
-            await job.OnceAsync(async () =>
+            await db.Database.ExecuteFencedAsync(async token =>
             {
                 if (changed == "collection") customer.Invoices.Add(new() { Cents = 5 });
                 if (changed == "mutable value") customer.Tags.Add("x");
                 if (changed == "shared complex value") customer.Plan = shared;
                 if (changed == "unmapped list") customer.Events.Add(1);
-                if (changed == "explicit load") await db.Entry(customer).Collection(each => each.Invoices).LoadAsync();
+                if (changed == "explicit load") await db.Entry(customer).Collection(each => each.Invoices).LoadAsync(token);
                 if (changed == "explicit load") customer.Invoices.ForEach(invoice => invoice.Cents += 2);
                 if (changed == "untracked entity") db.Update(untracked).Entity.Cents += 2;
                 await FailOnceAsync(db);
                 customer.Balance = customer.Events.Sum() + customer.Plan.Price;
+                await db.SaveChangesAsync(token);
             });
         })).ShouldBe(InNewScope);
 
         (await database.ReadAsync()).ShouldBe(effect);
         _calls.ShouldBe(2);
-        database.Warnings.ShouldHaveSingleItem().ShouldContain("ExecuteOnceAsync has not retried its delegate");
+        database.Warnings.ShouldHaveSingleItem().ShouldContain("ExecuteFencedAsync has not retried its delegate");
     }
 
     [SkippableTheory]
@@ -104,54 +105,50 @@ public sealed class RetryTests(BillingDatabase database)
         (await database.RunAsync(job =>
         {
             Invoice? kept = null;
-            return job.OnceAsync(async () =>
+            return job.Db.Database.ExecuteFencedAsync(async token =>
             {
-                kept ??= isAdded ? new Invoice { CustomerId = 1 } : await job.Db.Invoices.SingleAsync();
+                kept ??= isAdded ? new Invoice { CustomerId = 1 } : await job.Db.Invoices.SingleAsync(token);
                 kept.Cents += 2;
                 if (isAdded) job.Db.Add(kept);
                 await FailOnceAsync(job.Db);
+                await job.Db.SaveChangesAsync(token);
             });
         })).ShouldBe(InNewScope);
 
         (await database.ReadAsync()).ShouldBe(effect);
     }
 
-    [SkippableTheory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_second_context_that_joins_has_one_effect(bool isFenced)
+    [SkippableFact]
+    public async Task A_second_context_that_joins_has_one_effect()
     {
-        (await database.RunAsync(
-            job => job.OnceAsync(async () =>
-            {
-                job.Accounting.Add(new Invoice { CustomerId = 1, Cents = 5 });
-                await FailOnceAsync(job.Db);
-                job.Accounting.Database.SetDbConnection(job.Db.Database.GetDbConnection());
-                await job.Accounting.Database.UseTransactionAsync(job.Db.Database.CurrentTransaction!.GetDbTransaction());
-                await job.Accounting.SaveChangesAsync();
-            }),
-            election => (isFenced ? election.FenceDbContext<Accounting>() : election).WithStrictFencing())).ShouldBe(InNewScope);
+        (await database.RunAsync(job => job.Db.Database.ExecuteFencedAsync(async token =>
+        {
+            job.Accounting.Add(new Invoice { CustomerId = 1, Cents = 5 });
+            await FailOnceAsync(job.Db);
+            job.Accounting.Database.SetDbConnection(job.Db.Database.GetDbConnection());
+            await job.Accounting.Database.UseTransactionAsync(job.Db.Database.CurrentTransaction!.GetDbTransaction(), token);
+            await job.Accounting.SaveChangesAsync(token);
+        }))).ShouldBe(InNewScope);
 
         (await database.ReadAsync()).ShouldBe("0: 1 5");
         _calls.ShouldBe(2);
     }
 
     [SkippableFact]
-    public async Task The_caller_gets_the_error_and_can_retry_only_after_clearing_the_tracker()
+    public async Task The_caller_gets_the_error_and_can_retry_after_clearing_the_tracker()
     {
         (await database.RunAsync(async job =>
         {
             Customer customer = await job.Db.Customers.SingleAsync();
-            await Should.ThrowAsync<Npgsql.PostgresException>(() => job.OnceAsync(TagAsync));
-            await Should.ThrowAsync<InvalidOperationException>(() => job.OnceAsync(TagAsync));
+            await Should.ThrowAsync<Npgsql.PostgresException>(() => job.Db.Database.ExecuteFencedAsync(TagAsync));
             job.Db.ChangeTracker.Clear();
             customer = await job.Db.Customers.AsNoTracking().SingleAsync();
-            await job.OnceAsync(TagAsync);
+            await job.Db.Database.ExecuteFencedAsync(TagAsync);
 
-            async Task TagAsync()
+            async Task TagAsync(CancellationToken token)
             {
                 job.Db.Update(customer).Entity.Tags.Add("x");
-                await job.Db.SaveChangesAsync();
+                await job.Db.SaveChangesAsync(token);
                 await FailOnceAsync(job.Db);
             }
         })).ShouldBe(InPlace);
@@ -159,19 +156,17 @@ public sealed class RetryTests(BillingDatabase database)
         (await database.ReadAsync()).ShouldBe("0x: 1");
     }
 
-    [SkippableTheory]
-    [InlineData(false, InPlace)]
-    [InlineData(true, InNewScope)]
-    public async Task A_retry_with_a_new_context_succeeds_unless_a_dirty_one_joins(bool joins, string attempts)
+    [SkippableFact]
+    public async Task A_claim_that_has_failed_is_repeated_with_a_new_context()
     {
-        (await database.RunAsync(
-            async job =>
-            {
-                if (await Record.ExceptionAsync(() => TryAsync(job)) is not null) await TryAsync(job);
-            },
-            election => election.WithStrictFencing())).ShouldBe(attempts);
+        (await database.RunAsync(async job =>
+        {
+            await Should.ThrowAsync<FormatException>(TryAsync(job));
+            await TryAsync(job);
+        })).ShouldBe(InPlace);
 
         (await database.ReadAsync()).ShouldBe("0: 1 5");
+        database.Warnings.ShouldBeEmpty();
 
         async Task TryAsync(JobCall job)
         {
@@ -179,45 +174,25 @@ public sealed class RetryTests(BillingDatabase database)
             // An open connection no longer shows its password.
             db.Database.SetConnectionString($"Password=unused;{database.ConnectionString}");
             if (_calls == 0) await db.Database.OpenConnectionAsync();
-            await db.Database.ExecuteOnceAsync(job.Tick, async token =>
-            {
-                (joins ? job.Accounting : db).Add(new Invoice { CustomerId = 1, Cents = 5 });
-                if (++_calls == 1) throw new FormatException();
-                job.Accounting.Database.SetDbConnection(db.Database.GetDbConnection());
-                await job.Accounting.Database.UseTransactionAsync(db.Database.CurrentTransaction!.GetDbTransaction(), token);
-                await job.Accounting.SaveChangesAsync(token);
-            });
+            await db.ClaimAndCommitAsync(job.Tick, () => ++_calls == 1 ? throw new FormatException() : db.AddInvoiceAsync());
         }
     }
 
-    [SkippableTheory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Recording_a_failure_does_not_save_the_changes_of_the_failed_attempt(bool claims)
+    [SkippableFact]
+    public async Task Recording_a_failure_does_not_save_the_changes_of_the_failed_attempt()
     {
-        (await database.RunAsync(RunAsync, election => election.WithStrictFencing())).ShouldBe(InNewScope);
-
-        (await database.ReadAsync()).ShouldBe("0: 1 5");
-
-        async Task RunAsync(JobCall job)
+        (await database.RunAsync(async job =>
         {
             Customer customer = await job.Db.Customers.SingleAsync();
-            Task tick = claims ? job.Db.Database.CreateExecutionStrategy().ExecuteAsync(ClaimAsync) : job.OnceAsync(BillAsync);
-            if (await Record.ExceptionAsync(() => tick) is not null) await job.Db.Database.ExecuteUnfencedAsync(job.Db.SaveChangesAsync);
-
-            Task BillAsync()
+            Task tick = job.ClaimAsync(() =>
             {
                 customer.Invoices.Add(new() { Cents = 5 });
                 return ++_calls == 1 ? throw new FormatException() : job.Db.SaveChangesAsync();
-            }
+            });
+            if (await Record.ExceptionAsync(() => tick) is not null) await job.Db.Database.ExecuteUnfencedAsync(job.Db.SaveChangesAsync);
+        })).ShouldBe(InNewScope);
 
-            async Task ClaimAsync()
-            {
-                await using IDbContextTransaction transaction = await job.Db.Database.BeginTransactionAsync();
-                if (await job.Db.Database.ClaimOnceAsync(job.Tick)) await BillAsync();
-                await transaction.CommitAsync();
-            }
-        }
+        (await database.ReadAsync()).ShouldBe("0: 1 5");
     }
 
     [SkippableFact]

@@ -11,6 +11,8 @@ namespace Tenure.EntityFrameworkCore.Tests.Effects;
 [Collection(nameof(BillingDatabase))]
 public sealed class UnfencedClientTests(BillingDatabase database)
 {
+    private readonly LineLog _log = Leader.NewDependencyLog();
+
     [SkippableTheory]
     [InlineData(typeof(NpgsqlDataSource), "NpgsqlDataSource")]
     [InlineData(typeof(DbDataSource), "DbDataSource")]
@@ -23,21 +25,17 @@ public sealed class UnfencedClientTests(BillingDatabase database)
     [InlineData(typeof(KeyedRepository), "NpgsqlDataSource")]
     public async Task A_work_that_gets_one_causes_one_warning(Type service, string name)
     {
-        (await database.RunAsync(
-            job => Task.FromResult((job.Services.GetRequiredService(service), job.Services.GetRequiredService(service))),
-            election => AddClients(election.Services))).ShouldBe("Succeeded");
+        await LeadAsync(scope => Task.FromResult((scope.GetRequiredService(service), scope.GetRequiredService(service))));
 
-        database.Warnings.ShouldHaveSingleItem().ShouldMatch($"the host's {name}, .* not fenced.*WithSqlFence");
+        _log.Texts.ShouldHaveSingleItem().ShouldMatch($"the host's {name}, .* not fenced.*WithSqlFence");
     }
 
     [SkippableFact]
     public async Task A_work_with_a_SqlFence_causes_none()
     {
-        (await database.RunAsync(
-            job => Task.FromResult(job.Services.GetRequiredService<Repository>()),
-            election => AddClients(election.WithSqlFence().Services))).ShouldBe("Succeeded");
+        await LeadAsync(scope => Task.FromResult(scope.GetRequiredService<Repository>()), election => election.WithSqlFence());
 
-        database.Warnings.ShouldBeEmpty();
+        _log.Texts.ShouldBeEmpty();
     }
 
     [SkippableTheory]
@@ -48,9 +46,9 @@ public sealed class UnfencedClientTests(BillingDatabase database)
     [InlineData("a tenant's service")]
     public async Task A_work_that_uses_one_only_through_its_context_causes_none(string way)
     {
-        (await database.RunAsync(
-            job => job.Services.GetRequiredService<OnSource>().Database.ExecuteSqlRawAsync("SELECT 1"),
-            election => AddClients(election.FenceDbContext<OnSource>().Services)
+        await LeadAsync(
+            scope => scope.GetRequiredService<OnSource>().Database.ExecuteSqlRawAsync("SELECT 1"),
+            election => election.FenceDbContext<OnSource>().Services
                 .AddDbContext<OnSource>((services, options) => _ = way switch
                 {
                     "the provider" => TestContext.AllowMany(options).UseNpgsql(),
@@ -58,9 +56,9 @@ public sealed class UnfencedClientTests(BillingDatabase database)
                     "a connection" => TestContext.AllowMany(options).UseNpgsql((DbConnection)services.GetRequiredService<IDbConnection>()),
                     "a tenant's service" => TestContext.AllowMany(options).UseNpgsql(services.GetRequiredService<Tenant>().Source),
                     _ => TestContext.AllowMany(options).UseNpgsql(services.GetRequiredService<IConnections>().Create(), true),
-                }))).ShouldBe("Succeeded");
+                }));
 
-        database.Warnings.ShouldBeEmpty();
+        _log.Texts.ShouldBeEmpty();
     }
 
     [SkippableTheory]
@@ -70,8 +68,7 @@ public sealed class UnfencedClientTests(BillingDatabase database)
     [InlineData(typeof(NpgsqlDataSource), 1)]
     public async Task In_AddTenure_only_a_type_of_the_driver_causes_one(Type service, int warnings)
     {
-        LineLog log = Leader.NewDependencyLog();
-        IServiceCollection services = AddClients(new ServiceCollection()).AddSingleton<ILoggerProvider>(log).AddWorkTester();
+        IServiceCollection services = AddClients(new ServiceCollection()).AddSingleton<ILoggerProvider>(_log).AddWorkTester();
         string name = await database.ResetAsync();
         services.AddDbContext<Billing>(database.Configure).AddTenure<Billing>(name)
             .AddJob<Tenant>("job", "@daily", (job, _) => Task.FromResult(job.Services.GetRequiredService(service)));
@@ -79,7 +76,18 @@ public sealed class UnfencedClientTests(BillingDatabase database)
 
         await host.GetRequiredService<WorkTester>().RunJobAsync("job");
 
-        log.Texts.Count().ShouldBe(warnings);
+        _log.Texts.Count().ShouldBe(warnings);
+    }
+
+    private async Task LeadAsync(Func<IServiceProvider, Task> work, Action<LeaderElectionBuilder>? register = null)
+    {
+        string name = await database.ResetAsync();
+        LeaderElectionBuilder election = AddClients(new ServiceCollection()).AddSingleton<ILoggerProvider>(_log).AddWorkTester()
+            .AddDbContext<Billing>(database.Configure)
+            .AddLeaderElection(name).FenceDbContext<Billing>().RunWhileLeader((scope, _, _) => work(scope));
+        register?.Invoke(election);
+        await using ServiceProvider host = election.Services.BuildServiceProvider();
+        await host.GetRequiredService<WorkTester>().RunLeaderWorkAsync(name);
     }
 
     private IServiceCollection AddClients(IServiceCollection services) => services

@@ -61,7 +61,7 @@ public abstract partial class GuardMigrationTests<TDatabase>
     }
 
     private IHost BuildHost(bool perTenant, LineLog warnings, Func<Diary, Task> work) =>
-        Leader.Build("diary", election => election.FenceDatabase<Shop>(new() { PerTenant = perTenant })
+        Leader.Build("diary", election => election.FenceDbContext<Shop>(new() { PerTenant = perTenant })
             .RunWhileLeader(async (services, _, lost) =>
             {
                 await work(services.GetRequiredService<Diary>());

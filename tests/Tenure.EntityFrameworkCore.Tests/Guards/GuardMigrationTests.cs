@@ -143,7 +143,7 @@ public sealed class PostgresGuardMigrationTests(PostgresDatabase database)
         {
             DatabaseFacade work = shop.Database;
             await work.OpenConnectionAsync();
-            await work.ExecuteOnceAsync(Day(1), token => work.ExecuteSqlRawAsync("SET search_path = a", token));
+            await shop.ClaimAndCommitAsync(Day(1), () => work.ExecuteSqlRawAsync("SET LOCAL search_path = a"));
             await using (await work.BeginTransactionAsync())
             {
                 await work.ExecuteSqlRawAsync("SET LOCAL search_path = b, public");
@@ -154,7 +154,7 @@ public sealed class PostgresGuardMigrationTests(PostgresDatabase database)
 
             string? path = await work.GetDbConnection().ExecuteScalarAsync<string>("SHOW search_path");
             path.ShouldBe("\"$user\", public");
-            (await work.ExecuteOnceAsync(Day(2), _ => Task.CompletedTask)).ShouldBeFalse();
+            (await shop.ClaimAndCommitAsync(Day(2), () => Task.CompletedTask)).ShouldBeFalse();
         });
 
         Tick Day(int day) => new(leader.Election, DateTimeOffset.UnixEpoch.AddDays(day));
@@ -187,10 +187,10 @@ public sealed class MariaDbGuardMigrationTests(MariaDatabase database)
 
         (await Server.ReadAsync()).ShouldBe(["seed", "tick"]);
 
-        Task RunAsync(string sql) => leader.InWorkAsync(shop => shop.Database.ExecuteOnceAsync(tick, async token =>
+        Task RunAsync(string sql) => leader.InWorkAsync(shop => shop.ClaimAndCommitAsync(tick, async () =>
         {
             await shop.AddOrderAsync("tick");
-            await shop.Database.ExecuteSqlRawAsync(sql, token);
+            await shop.Database.ExecuteSqlRawAsync(sql);
         }));
     }
 }

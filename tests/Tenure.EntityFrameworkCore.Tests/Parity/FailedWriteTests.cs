@@ -10,14 +10,12 @@ public sealed class FailedWriteTests(SqliteDatabase database) : IClassFixture<Sq
     [InlineData("deleted fence", "has no fence for the election")]
     [InlineData("guard", "Only the leader of")]
     [InlineData("guard in a transaction", "Only the leader of")]
-    [InlineData("strict", "has strict fencing")]
     [InlineData("nested transaction", "ExecuteFencedAsync: The connection is already in a transaction")]
     [InlineData("directory", "fence")]
     [InlineData("own error", null)]
     public async Task Health_says_when_Tenure_makes_the_leaders_write_fail(string cause, string? message)
     {
-        await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().WithStrictFencing()
-            .Services.AddDbContext<Shop>(options => database.Configure(options)));
+        await using Leader leader = await Leader.StartAsync(database);
         await using Shop outside = database.Open();
         string table = cause.Replace(' ', '_'), insert = $"INSERT INTO {table} VALUES (1)";
         using TempFolder folder = new(inMemory: true);
@@ -39,7 +37,6 @@ public sealed class FailedWriteTests(SqliteDatabase database) : IClassFixture<Sq
                 outside.Database.GetDbConnection(),
                 leader.Leadership.Token,
                 (connection, transaction, _) => connection.ExecuteAsync(insert, transaction: transaction)),
-            "strict" => outside.AddOrderAsync("new"),
             "nested transaction" =>
                 shop.Database.ExecuteFencedAsync(token => shop.Database.ExecuteFencedAsync(shop.SaveChangesAsync, token)),
             "directory" => directory.WriteAsync("file", "new"u8.ToArray(), leader.Leadership.Token),

@@ -32,20 +32,19 @@ public sealed class MissingFenceTests : IDisposable
     [Theory]
     [InlineData("SaveChanges")]
     [InlineData("ExecuteFencedAsync")]
-    [InlineData("ExecuteOnceAsync")]
     public async Task A_write_to_a_tenant_gets_short_advice(string way)
     {
-        LeaderElectionBuilder jobs = new ServiceCollection().AddWorkTester().AddJobs("report");
-        AddStore(jobs.FenceDbContext<Store>(new() { PerTenant = true }).Add("job", "@daily", (scope, tick, _, lost) =>
+        LeaderElectionBuilder election = new ServiceCollection().AddWorkTester().AddLeaderElection("report");
+        AddStore(election.FenceDbContext<Store>(new() { PerTenant = true }).RunWhileLeader((scope, _, lost) =>
         {
             Store store = scope.GetRequiredService<Store>();
-            if (way == "ExecuteOnceAsync") return store.Database.ExecuteOnceAsync(tick, store.SaveChangesAsync, lost);
             store.Add(new Report());
             return way == "SaveChanges" ? store.SaveChangesAsync(lost) : store.Database.ExecuteFencedAsync(store.SaveChangesAsync, lost);
         }));
-        await using ServiceProvider services = jobs.Services.BuildServiceProvider();
+        await using ServiceProvider services = election.Services.BuildServiceProvider();
 
-        FenceException error = await Should.ThrowAsync<FenceException>(services.GetRequiredService<WorkTester>().RunJobAsync("job"));
+        FenceException error = await Should.ThrowAsync<FenceException>(
+            services.GetRequiredService<WorkTester>().RunLeaderWorkAsync("report"));
 
         error.Message.ShouldContain("has no fence for the election 'report'. Create it once: ");
         error.Message.Split(' ').Length.ShouldBeLessThan(40);

@@ -1,7 +1,6 @@
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Migrations;
 using Microsoft.Extensions.Hosting;
-using MySqlConnector;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
@@ -25,7 +24,7 @@ public sealed class TablesMigrationTests
             "psql", "-X", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", $"{server.Port}", "-U", "postgres");
         await server.AskAsync("GRANT SELECT, INSERT ON \"Reports\" TO app");
 
-        await ShouldRunJobAsync(options => options.UseNpgsql(service), election => election.UsePostgres(service));
+        await ShouldRunJobAsync(options => options.UseNpgsql(service));
     }
 
     [SkippableTheory]
@@ -42,9 +41,7 @@ public sealed class TablesMigrationTests
         await ApplyAsync(way, options => options.UseMySql(server.AdminConnectionString, version), "mariadb", client);
         (await Command.RunAsync("mariadb", client, "GRANT SELECT, INSERT ON Reports TO app")).ShouldSucceed();
 
-        await ShouldRunJobAsync(
-            options => options.UseMySql(server.ConnectionString, version),
-            election => election.UseSql(() => new MySqlConnection(server.ConnectionString)));
+        await ShouldRunJobAsync(options => options.UseMySql(server.ConnectionString, version));
     }
 
     /// <summary>MySQL refuses this provider's idempotent script of any migration.</summary>
@@ -63,9 +60,7 @@ public sealed class TablesMigrationTests
         await ApplyAsync(way, options => options.UseMySQL($"{database};User ID=root"), "mariadb", client);
         (await Command.RunAsync("mariadb", client, "GRANT SELECT, INSERT ON Reports TO app")).ShouldSucceed();
 
-        await ShouldRunJobAsync(
-            options => options.UseMySQL(service),
-            election => election.UseSql(() => new MySql.Data.MySqlClient.MySqlConnection(service)));
+        await ShouldRunJobAsync(options => options.UseMySQL(service));
     }
 
     private static async Task ApplyAsync(string way, Action<DbContextOptionsBuilder> connect, string client, params string[] arguments)
@@ -82,17 +77,14 @@ public sealed class TablesMigrationTests
             (await Command.RunAsync(client, arguments, store.GetService<IMigrator>().GenerateScript(options: kind))).ShouldSucceed();
     }
 
-    private static async Task ShouldRunJobAsync(Action<DbContextOptionsBuilder> connect, Action<LeaderElectionBuilder> elect)
+    private static async Task ShouldRunJobAsync(Action<DbContextOptionsBuilder> connect)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddDbContext<Store>(options => connect(TestContext.AllowMany(options)));
-        elect(builder.Services.AddLeaderElection("report", options => options.LeaseDuration = Eventually.Deadline)
-            .FenceDbContext<Store>()
-            .RunOnSchedule("* * * * * *", (services, tick, _, lost) =>
-            {
-                Store store = services.GetRequiredService<Store>();
-                return store.Database.ExecuteOnceAsync(tick, token => store.AddAsync(new Report(), token).AsTask(), lost);
-            }));
+        builder.Services.AddTenure<Store>("report")
+            .Configure(options => options.CreateTables = false)
+            .ConfigureElections(election => election.Configure(options => options.LeaseDuration = Eventually.Deadline))
+            .AddAtomicJob<Store>("daily", "* * * * * *", (store, token) => store.AddAsync(new Report(), token).AsTask());
         using IHost host = builder.Build();
         await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
 

@@ -19,16 +19,7 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
     public async Task A_background_service_moves_to_the_leader_and_Respawn_resets_its_guarded_table()
     {
         HostApplicationBuilder builder = await NewHostAsync();
-        builder.Services.AddLeaderElection("shop")
-            .UsePostgres()
-            .FenceDbContext<Shop>()
-            .RunWhileLeader<Importer>()   // was: builder.Services.AddHostedService<Importer>()
-            .RunAtStartup<Shop>("schema", version: "1", step: async (db, token) =>
-            {
-                await db.Database.EnsureCreatedAsync(token);
-                await db.Database.CreateFenceAsync("shop", cancellationToken: token);
-            });
-        builder.Services.AddTenureDiagnostics();
+        builder.Services.AddTenure<Shop>("shop").MigrateAtStartup().RunWhileLeader<Importer>("shop");
         using IHost app = builder.Build();
         await app.RunStartupStepsAsync();
         await using NpgsqlConnection connection = await OpenAsync();
@@ -53,9 +44,9 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
     {
         HostApplicationBuilder builder = await NewHostAsync();
         List<bool> created = [];
-        LeaderElectionBuilder election = builder.Services.AddLeaderElection("shop").UsePostgres();
+        TenureBuilder tenure = builder.Services.AddTenure<Shop>("shop");
         foreach (string step in new[] { "first", "second" })
-            election.RunAtStartup<Shop>(step, async (db, token) => created.Add(await db.Database.EnsureCreatedAsync(token)));
+            tenure.RunAtStartup<Shop>(step, async (db, token) => created.Add(await db.Database.EnsureCreatedAsync(token)));
         using IHost app = builder.Build();
 
         await app.RunStartupStepsAsync();
@@ -78,35 +69,40 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
 
         async Task StartAsync()
         {
-            using IHost app = Leader.Build("catalog", election => election.FenceDbContext<Catalog>()
-                .RunAtStartup<Catalog>("migrate", (db, token) => db.Database.MigrateAsync(token))
-                .ExecuteOnceAtStartup<Catalog>(
-                    "seed", "1", (db, token) => db.Database.ExecuteSqlAsync($"INSERT INTO products VALUES (1)", token))
-                .Services.AddDbContext<Catalog>(options => TestContext.AllowMany(options).UseNpgsql(_database)));
+            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Services.AddDbContext<Catalog>(options => TestContext.AllowMany(options).UseNpgsql(_database))
+                .AddTenure<Catalog>("catalog").ConfigureElections(election => election.UseInMemory()).MigrateAtStartup()
+                .SeedAtStartup<Catalog>("seed", "1", (db, token) => db.Database.ExecuteSqlAsync($"INSERT INTO products VALUES (1)", token));
+            using IHost app = builder.Build();
             await app.RunStartupStepsAsync();
         }
     }
 
-    [Theory]
+    [SkippableTheory]
     [InlineData("PostgreSQL")]
     [InlineData("SQLite")]
     [InlineData("in memory")]
     public async Task Test_hosts_with_a_database_each_run_their_steps_at_the_same_time(string provider)
     {
+        string? server = provider == "PostgreSQL" ? (await postgres.Server).ConnectionString : null;
         using CountdownEvent absent = new(2);
         using IHost first = NewTestHost("first"), second = NewTestHost("second");
 
         await Should.NotThrowAsync(Task.WhenAll(first.RunStartupStepsAsync(), second.RunStartupStepsAsync()));
 
-        IHost NewTestHost(string database) => Leader.Build("shop", election => election.FenceDbContext<Shop>()
-            .RunAtStartup(
-                "migrate", (_, _) => absent.Signal() ? Task.CompletedTask : Eventually.IsTrueAsync("both run", () => absent.IsSet))
-            .Services.AddDbContext<Shop>(options => _ = provider switch
+        IHost NewTestHost(string database)
+        {
+            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Services.AddDbContext<Shop>(options => _ = provider switch
             {
-                "PostgreSQL" => TestContext.AllowMany(options).UseNpgsql($"Host=127.0.0.1;Database={database}"),
+                "PostgreSQL" => TestContext.AllowMany(options).UseNpgsql($"{server};Database={database};Pooling=false"),
                 "SQLite" => TestContext.AllowMany(options).UseSqlite("Data Source=:memory:"),
                 _ => TestContext.AllowMany(options).UseInMemoryDatabase(database),
-            }));
+            });
+            builder.Services.UseInMemoryElections().AddTenure<Shop>("shop").RunAtStartup<Shop>(
+                "migrate", (_, _) => absent.Signal() ? Task.CompletedTask : Eventually.IsTrueAsync("both run", () => absent.IsSet));
+            return builder.Build();
+        }
     }
 
     [SkippableFact]
@@ -132,12 +128,8 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
         await fence.ProvisionAsync(test);
         await test.ExecuteAsync($"CREATE TABLE orders (text text); {fence.GuardScript(SqlDialect.PostgreSql, "orders")}");
         builder.Services.AddSingleton<DbDataSource>(_ => NpgsqlDataSource.Create(_database));
-        builder.Services.AddLeaderElection("shop")
-            .UsePostgres()
-            .WithSqlFence()
-            .ExecuteOnceAtStartup("seed", version: "1", (connection, transaction, token) =>
-                connection.ExecuteAsync(new CommandDefinition(
-                    "INSERT INTO orders (text) VALUES ('sample')", transaction: transaction, cancellationToken: token)));
+        builder.Services.AddTenure("shop").SeedAtStartup<DbConnection>(
+            "seed", "1", (connection, _) => connection.ExecuteAsync("INSERT INTO orders (text) VALUES ('sample')"));
         using IHost app = builder.Build();
 
         await app.RunStartupStepsAsync();

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Tenure.EntityFrameworkCore.Tests.Application;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
@@ -8,23 +9,19 @@ namespace Tenure.EntityFrameworkCore.Tests;
 [Trait("Category", "All")]
 public sealed class AutoDetectTests
 {
-    private const string Often = "@every 1s";
-
     private readonly LineLog _log = new(LogLevel.Warning);
     private readonly TaskCompletionSource _written = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     [SkippableTheory]
     [InlineData("election")]
-    [InlineData("jobs")]
     [InlineData("application")]
     public async Task A_host_that_starts_before_its_database_waits_for_it(string kind)
     {
         await using MySqlServer server = await MySqlServer.StartMariaDbAsync();
         using IHost host = Build(server.ConnectionString, services =>
         {
-            if (kind == "election") services.AddLeaderElection("shop").UseSql().FenceDbContext<Shop>().RunOnSchedule<Writer>(Often);
-            else if (kind == "jobs") services.AddJobs("shop").UseSql().FenceDbContext<Shop>().Add<Writer>("job", Often);
-            else services.AddTenure<Shop>("shop").AddAtomicJob<Writer>("job", Often, (writer, _) => writer.WriteAsync());
+            if (kind == "election") services.AddLeaderElection("shop").UseSql().FenceDbContext<Shop>().RunWhileLeader<Writer>();
+            else services.AddTenure<Shop>("shop").AddAtomicJob<Writer>("job", "@every 1s", (writer, _) => writer.WriteAsync());
         });
         await using (AsyncServiceScope scope = host.Services.CreateAsyncScope())
         {
@@ -49,7 +46,7 @@ public sealed class AutoDetectTests
         using PortLease closed = PortLease.Take();
         using IHost host = Build($"Server=127.0.0.1;Port={closed.Number}", services => services
             .Configure<HostOptions>(options => options.StartupTimeout = TimeSpan.FromMilliseconds(400))
-            .AddLeaderElection("shop").UseSql().RunOnSchedule<Writer>(Often));
+            .AddLeaderElection("shop").UseSql().RunWhileLeader<Writer>());
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.Run(() => host.StartAsync()).WaitAsync(Eventually.Deadline));
 
@@ -81,6 +78,29 @@ public sealed class AutoDetectTests
         (await Should.ThrowAsync<StartupStepException>(() => host.StartAsync())).Message.ShouldContain("has waited");
     }
 
+    /// <summary>A guard needs this setting, with which the provider fails when it asks again whether a database exists.</summary>
+    [SkippableFact]
+    public async Task Oracles_provider_migrates_and_writes_to_a_guarded_table_with_ConnectionReset()
+    {
+        await using MySqlServer server = await MySqlServer.StartMySqlAsync();
+        string database = $"Server=127.0.0.1;Port={server.Port};Database=app;User ID=root;SslMode=Disabled;ConnectionReset=true";
+
+        await using Replica replica = await Replica.StartAsync(services =>
+        {
+            services.AddDbContext<Stock>(Configure).AddTenure<Stock>("shop");
+            services.AddDbContext<Guarded>(Configure).AddWorkTester().AddTenure<Guarded>("shop").MigrateAtStartup()
+                .AddJob<Guarded>("note", Schedule.Never, (notes, token) => notes.Add(new Note()).Context.SaveChangesAsync(token));
+        });
+        await replica.Services.GetRequiredService<WorkTester>().RunJobAsync("note");
+
+        await using AsyncServiceScope request = replica.Services.CreateAsyncScope();
+        DbSet<Note> all = request.ServiceProvider.GetRequiredService<Guarded>().Set<Note>();
+        await Should.ThrowAsync<DbException>(all.ExecuteDeleteAsync());
+        (await all.CountAsync()).ShouldBe(1);
+
+        void Configure(DbContextOptionsBuilder options) => TestContext.AllowMany(options).UseMySQL(database);
+    }
+
     private IHost Build(string database, Action<IServiceCollection> add)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
@@ -90,9 +110,14 @@ public sealed class AutoDetectTests
         return builder.Build();
     }
 
-    private sealed class Writer(Shop shop, TaskCompletionSource written) : IScheduledWork
+    private sealed class Guarded(DbContextOptions<Guarded> options) : TestContext(options)
     {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) => WriteAsync();
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.Entity<Note>().WrittenOnlyByLeader("shop");
+    }
+
+    private sealed class Writer(Shop shop, TaskCompletionSource written) : ILeaderWork
+    {
+        public Task RunAsync(Leadership leadership, CancellationToken lost) => WriteAsync();
 
         public async Task WriteAsync()
         {

@@ -13,7 +13,6 @@ public abstract class DirtyReadTests<TDatabase>(TDatabase database) : IClassFixt
     public async Task A_step_whose_commit_never_comes_does_not_count_as_done()
     {
         await database.ResetAsync();
-        await using (Shop shop = database.Open()) await shop.Database.CreateFenceAsync("steps");
         await using MySqlConnection other = new($"{database.MySql.AdminConnectionString};Pooling=false");
         await other.OpenAsync();
         await other.ExecuteAsync("SET GLOBAL TRANSACTION ISOLATION LEVEL READ UNCOMMITTED");
@@ -37,10 +36,13 @@ public abstract class DirtyReadTests<TDatabase>(TDatabase database) : IClassFixt
     /// <summary>A pooled session could still have the level of its last transaction.</summary>
     private async Task StartAsync()
     {
-        using IHost host = Leader.Build("steps", election => election.FenceDbContext<Shop>()
-            .ExecuteOnceAtStartup<Shop>("seed", "1", (_, shop, _) => shop.AddOrderAsync("step"))
-            .Services.AddDbContext<Shop>(options => TestContext.AllowMany(options)
-                .UseMySql($"{database.MySql.ConnectionString};Pooling=false", ServerVersion.AutoDetect(database.MySql.ConnectionString))));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddDbContext<Shop>(options => TestContext.AllowMany(options)
+            .UseMySql($"{database.MySql.ConnectionString};Pooling=false", ServerVersion.AutoDetect(database.MySql.ConnectionString)));
+        builder.Services.AddTenure<Shop>("steps")
+            .ConfigureElections(election => election.UseInMemory().Configure(options => options.LeaseDuration = TimeSpan.FromMinutes(5)))
+            .SeedAtStartup<Shop>("seed", "1", (shop, _) => shop.AddOrderAsync("step"));
+        using IHost host = builder.Build();
         await host.StartAsync();
         await host.StopAsync();
     }

@@ -1,5 +1,4 @@
 using Microsoft.EntityFrameworkCore.Infrastructure;
-using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -13,7 +12,7 @@ public abstract partial class WriteTests<TDatabase>
     [SkippableFact]
     public async Task A_data_step_has_one_effect_for_each_version_also_after_a_failure_and_a_rollback()
     {
-        string name = await NewStepFenceAsync();
+        string name = await NewStepNameAsync();
 
         Exception failure = await Should.ThrowAsync<StartupStepException>(() => StartWithStepAsync(name, "1", async (_, shop, _) =>
         {
@@ -30,7 +29,7 @@ public abstract partial class WriteTests<TDatabase>
     [SkippableFact]
     public async Task A_data_step_runs_again_after_the_statement_of_the_manual_has_forgotten_its_version()
     {
-        string name = await NewStepFenceAsync();
+        string name = await NewStepNameAsync();
         string forget = new ManualPage("docs/library/startup.md").Blocks("sql").Single();
         await using Shop administrator = database.Open();
         await StartAsync();
@@ -47,7 +46,7 @@ public abstract partial class WriteTests<TDatabase>
     [SkippableFact]
     public async Task A_test_host_with_its_own_elections_waits_for_the_seed_of_another()
     {
-        string name = await NewStepFenceAsync();
+        string name = await NewStepNameAsync();
         using LineLog log = new();
         TaskCompletionSource began = new(), finish = new();
         int runs = 0;
@@ -75,22 +74,17 @@ public abstract partial class WriteTests<TDatabase>
     [SkippableFact]
     public async Task A_data_step_fails_if_it_hides_a_write_outside_its_transaction()
     {
-        string name = await NewStepFenceAsync();
+        string name = await NewStepNameAsync();
         await using Shop unregistered = database.Open();
-        List<Func<IServiceProvider, Shop, Task>> ways =
-        [
-            (services, _) => services.CreateScope().ServiceProvider.GetRequiredService<Shop>().AddOrderAsync("beside"),
-            (_, _) => unregistered.Orders.ExecuteDeleteAsync(),
-            (_, shop) => shop.Database.ExecuteSqlRawAsync("DELETE FROM orders; COMMIT"),
-            (_, shop) => shop.Database.CommitTransactionAsync(),
-        ];
+        List<Func<Shop, Task>> ways =
+            [_ => unregistered.Orders.ExecuteDeleteAsync(), shop => shop.Database.ExecuteSqlRawAsync("DELETE FROM orders; COMMIT")];
         if (Providers.Find(unregistered)!.CommitsEachSchemaChange)
-            ways.Add((_, shop) => shop.Database.ExecuteSqlRawAsync("/*!40000 TRUNCATE orders */"));
+            ways.Add(shop => shop.Database.ExecuteSqlRawAsync("/*!40000 TRUNCATE orders */"));
 
-        foreach (Func<IServiceProvider, Shop, Task> write in ways)
+        foreach (Func<Shop, Task> write in ways)
         {
-            Task start = StartWithStepAsync(name, "1", (services, shop, _) => Record.ExceptionAsync(() => write(services, shop)));
-            (await Should.ThrowAsync<StartupStepException>(start)).Message.ShouldContain("could not have one effect");
+            Task start = StartWithStepAsync(name, "1", (_, shop, _) => Record.ExceptionAsync(() => write(shop)));
+            (await Should.ThrowAsync<StartupStepException>(start)).Message.ShouldContain("RunAtStartup");
         }
 
         (await database.ReadAsync()).ShouldBe(["seed"]);
@@ -99,78 +93,40 @@ public abstract partial class WriteTests<TDatabase>
     [SkippableFact]
     public async Task A_data_step_is_not_done_while_another_context_has_unsaved_changes()
     {
-        string name = await NewStepFenceAsync();
-        List<Func<Shop, Shop, Task>> ways =
+        string name = await NewStepNameAsync();
+        List<Func<Shop, Task>> ways =
         [
-            async (_, other) => await other.AddAsync(new Order { Text = "added" }),
-            async (shop, other) => await (await JoinAsync(shop, other)).AddAsync(new Order { Text = "joined" }),
-            async (shop, other) => (await (await JoinAsync(shop, other)).Orders.SingleAsync()).Text = "changed",
-            async (shop, other) =>
+            async other => await other.AddAsync(new Order { Text = "added" }),
+            async other => (await other.Orders.SingleAsync()).Text = "changed",
+            async other =>
             {
                 var options = (DbContextOptions<Shop>)other.GetService<IDbContextOptions>();
-                await Task.Run(async () => { (await JoinAsync(shop, new Shop(options))).Add(new Order { Text = "forgotten" }); });
+                await Task.Run(async () => { (await new Shop(options).Orders.SingleAsync()).Text = "forgotten"; });
                 GC.Collect();
             },
         ];
 
-        foreach (Func<Shop, Shop, Task> way in ways)
-            (await Should.ThrowAsync<StartupStepException>(StartAsync(way))).Message.ShouldContain("unsaved in an instance of Shop");
-        await StartAsync(async (shop, other) =>
-        {
-            await (await JoinAsync(shop, other)).AddAsync(new Order { Text = "saved" });
-            await other.SaveChangesAsync(acceptAllChangesOnSuccess: false);
-        });
+        foreach (Func<Shop, Task> way in ways)
+            (await Should.ThrowAsync<StartupStepException>(StartAsync(way))).Message.ShouldContain("unsaved in a Shop");
+        await StartAsync(other => other.AddOrderAsync("saved"));
 
         (await database.ReadAsync()).ShouldBe(["seed", "saved"]);
 
-        Task StartAsync(Func<Shop, Shop, Task> step) => StartWithStepAsync(
-            name, "1", (services, shop, _) => step(shop, services.CreateScope().ServiceProvider.GetRequiredService<Shop>()));
-
-        static async Task<Shop> JoinAsync(Shop shop, Shop other)
-        {
-            other.Database.SetDbConnection(shop.Database.GetDbConnection());
-            await other.Database.UseTransactionAsync(shop.Database.CurrentTransaction!.GetDbTransaction());
-            return other;
-        }
+        Task StartAsync(Func<Shop, Task> step) =>
+            StartWithStepAsync(name, "1", (services, _, _) => step(services.CreateScope().ServiceProvider.GetRequiredService<Shop>()));
     }
 
     [SkippableFact]
     public async Task A_data_step_names_its_refusal_although_a_library_replaces_the_error()
     {
-        Task start = StartWithStepAsync(await NewStepFenceAsync(), "1", async (services, _, _) =>
+        Task start = StartWithStepAsync(await NewStepNameAsync(), "1", async (_, _, _) =>
         {
-            await Record.ExceptionAsync(() => services.CreateScope().ServiceProvider.GetRequiredService<Shop>().AddOrderAsync("key"));
+            await using Shop unregistered = database.Open();
+            await Record.ExceptionAsync(() => unregistered.AddOrderAsync("key"));
             throw new FormatException("The data could not be encrypted.");
         });
 
-        (await Should.ThrowAsync<StartupStepException>(start)).Message.ShouldContain("Data Protection");
-    }
-
-    [SkippableFact]
-    public async Task Strict_fencing_refuses_a_second_fenced_transaction_in_a_data_step()
-    {
-        using IHost host = Leader.Build(await NewStepFenceAsync(), election => election.FenceDbContext<Shop>().WithStrictFencing()
-            .ExecuteOnceAtStartup<Shop>("seed", "1", (services, _, lost) =>
-            {
-                Shop other = services.CreateScope().ServiceProvider.GetRequiredService<Shop>();
-                return Record.ExceptionAsync(() => other.Database.ExecuteFencedAsync(_ => other.AddOrderAsync("beside"), lost));
-            })
-            .Services.AddDbContext<Shop>(options => database.Configure(options)));
-
-        (await Should.ThrowAsync<StartupStepException>(host.RunStartupStepsAsync())).Message.ShouldContain("a second transaction");
-
-        (await database.ReadAsync()).ShouldBe(["seed"]);
-    }
-
-    [SkippableFact]
-    public async Task A_data_step_that_catches_the_error_of_its_own_transaction_is_not_done()
-    {
-        string name = await NewStepFenceAsync();
-
-        Task start = StartWithStepAsync(
-            name, "1", (_, shop, lost) => Record.ExceptionAsync(() => shop.Database.BeginTransactionAsync(lost)));
-
-        (await Should.ThrowAsync<StartupStepException>(start)).Message.ShouldContain("remove the step's own");
+        (await Should.ThrowAsync<StartupStepException>(start)).Message.ShouldContain("is not from the container");
     }
 
     [SkippableFact]
@@ -178,9 +134,7 @@ public abstract partial class WriteTests<TDatabase>
     {
         TaskCompletionSource<IServiceProvider> started = new();
         Task? loop = null;
-        using IHost host = Leader.Build(await NewStepFenceAsync(), election => election.FenceDbContext<Shop>().WithStrictFencing()
-            .ExecuteOnceAtStartup<Shop>("seed", "1", (_, _) => Task.FromResult(loop = WriteLaterAsync()))
-            .Services.AddDbContext<Shop>(options => database.Configure(options)));
+        using IHost host = BuildWithStep(await NewStepNameAsync(), "1", (_, _, _) => Task.FromResult(loop = WriteLaterAsync()));
 
         await host.RunStartupStepsAsync();
         started.SetResult(host.Services);
@@ -195,23 +149,27 @@ public abstract partial class WriteTests<TDatabase>
         }
     }
 
-    private async Task<string> NewStepFenceAsync()
+    private async Task<string> NewStepNameAsync()
     {
-        string name = $"steps-{Guid.NewGuid():N}";
         await database.ResetAsync();
-        await using Shop shop = database.Open();
-        await shop.Database.CreateFenceAsync(name);
-        return name;
+        return $"steps-{Guid.NewGuid():N}";
+    }
+
+    private IHost BuildWithStep(
+        string name, string version, Func<IServiceProvider, Shop, CancellationToken, Task> step, LineLog? log = null)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Logging.AddProvider(log ?? (ILoggerProvider)NullLoggerProvider.Instance);
+        builder.Services.AddDbContext<Shop>(options => database.Configure(options, retry: true)).AddTenure<Shop>(name)
+            .ConfigureElections(election => election.UseInMemory().Configure(options => options.LeaseDuration = TimeSpan.FromMinutes(5)))
+            .SeedAtStartup<IServiceProvider>("seed", version, (scope, lost) => step(scope, scope.GetRequiredService<Shop>(), lost));
+        return builder.Build();
     }
 
     private async Task StartWithStepAsync(
         string name, string version, Func<IServiceProvider, Shop, CancellationToken, Task> step, LineLog? log = null)
     {
-        using IHost host = Leader.Build(
-            name,
-            election => election.FenceDbContext<Shop>().ExecuteOnceAtStartup("seed", version, step)
-                .Services.AddDbContext<Shop>(options => database.Configure(options, retry: true)),
-            builder => builder.Logging.AddProvider(log ?? (ILoggerProvider)NullLoggerProvider.Instance));
+        using IHost host = BuildWithStep(name, version, step, log);
         await host.StartAsync();
         await host.StopAsync();
     }

@@ -121,9 +121,13 @@ public abstract class UnprovisionedTests<TDatabase>(TDatabase database) : IClass
         await connection.ExecuteAsync($"DROP TABLE IF EXISTS {(database is PostgresDatabase ? "\"Reports\"" : "Reports")}");
         await connection.ExecuteAsync("DROP TABLE IF EXISTS orders");
         await new SqlFence("other", Options()).GetStatusAsync(connection);
-        using IHost host = Build(Options(), election => election
-            .ExecuteOnceAtStartup<Shop>("seed", "1", (shop, _) => shop.AddOrderAsync("step"))
-            .RunWhileLeader(WorkAsync));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddDbContext<Shop>(context => database.Configure(context)).AddTenure<Shop>("shop")
+            .Configure(options => options.Fence.Table = Table)
+            .ConfigureElections(election => election.UseInMemory())
+            .SeedAtStartup<Shop>("seed", "1", (shop, _) => shop.AddOrderAsync("step"))
+            .RunWhileLeader<Shop>("shop", (shop, _) => shop.AddOrderAsync("work"));
+        using IHost host = builder.Build();
         using (IServiceScope scope = host.Services.CreateScope())
             scope.ServiceProvider.GetRequiredService<Shop>().Database.EnsureCreated().ShouldBeTrue();
 
@@ -224,7 +228,7 @@ public abstract class UnprovisionedTests<TDatabase>(TDatabase database) : IClass
     protected IHost Build(SqlFenceOptions options, Action<LeaderElectionBuilder> register, Action<DbContextOptionsBuilder>? use = null) =>
         Leader.Build(
             "shop",
-            election => register(election.FenceDatabase<Shop>(options)),
+            election => register(election.FenceDbContext<Shop>(options)),
             host => host.Services.AddDbContext<Shop>(use ?? (context => database.Configure(context))));
 
     protected async Task<DbConnection> OpenAsync()
