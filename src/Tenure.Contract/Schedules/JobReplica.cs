@@ -30,6 +30,7 @@ internal sealed class JobReplica : IDisposable
         IHostedService[] all = [.. _services.GetServices<IHostedService>()];
         foreach (IHostedLifecycleService service in all.OfType<IHostedLifecycleService>()) await service.StartingAsync(default);
         await Task.WhenAll(all.Select(service => service.StartAsync(default)));
+        foreach (IHostedLifecycleService service in all.OfType<IHostedLifecycleService>()) await service.StartedAsync(default);
     }
 
     /// <summary>Returns when the present runs have ended, and the candidates have resigned.</summary>
