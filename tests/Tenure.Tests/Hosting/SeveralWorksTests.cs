@@ -174,17 +174,16 @@ public sealed class SeveralWorksTests
     }
 
     [Fact]
-    public async Task What_a_work_leaves_running_is_cancelled_when_the_host_resigns()
+    public async Task What_a_work_leaves_running_is_cancelled_when_the_host_stops()
     {
-        TaskCompletionSource<CancellationToken> first = new();
-        using IHost host = await TestHost.StartAsync(election => election.RunWhileLeader(async (leadership, lost) =>
-        {
-            if (!first.TrySetResult(lost)) await TestHost.IdleAsync(leadership, lost);
-        }));
+        TaskCompletionSource<CancellationToken> given = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using IHost host =
+            await TestHost.StartAsync(election => election.RunWhileLeader((_, lost) => Task.FromResult(given.TrySetResult(lost))));
+        CancellationToken left = await given.Task.WaitAsync(Eventually.Deadline);
 
-        await host.BecomesAsync(Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus.Healthy, "leads with token 2");
+        await host.StopAsync();
 
-        (await first.Task).IsCancellationRequested.ShouldBeTrue();
+        left.IsCancellationRequested.ShouldBeTrue();
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Hosting;
 using Tenure.Jobs;
 
 namespace Tenure.Tests.JobSets;
@@ -8,9 +7,8 @@ public sealed class JobCatalogTests
     [Fact]
     public async Task Names_that_replicas_add_together_fill_several_pages()
     {
-        await using SetReplicas replicas = new();
-        IHost host = await replicas.StartAsync("a", _ => { });
-        JobCatalog catalog = new(host.Services.Election("shop"));
+        using LeaderElection election = LeaderElection.CreateInMemory("shop", new InMemoryElections());
+        JobCatalog catalog = new(election);
         string[] names = [.. Enumerable.Range(0, 1000).Select(number => $"{number}".PadRight(200, 'ü'))];
 
         await Task.WhenAll(Task.Run(() => catalog.AddAsync(names[..700], default)), catalog.AddAsync(names[300..], default));
