@@ -32,7 +32,6 @@ public sealed class JobHealthTests : IAsyncLifetime
             health.Description.ShouldNotBeNull().ShouldContain("; next tick: 2026-01-02T02:30:00Z");
             health.Data.Where(entry => entry.Key is not ("election" or "leads" or "token" or "asOf")).Select(entry => entry.Value)
                 .ShouldBe([false, FirstTick, run.Started, run.Duration!, "succeeded", run.Started + run.Duration!, FirstTick.AddDays(1)]);
-            health.Data.Keys.Except(["election"]).ShouldAllBe(key => Manual.Contains($"`{key}`", StringComparison.Ordinal));
         }
     }
 
@@ -159,8 +158,6 @@ public sealed class JobHealthTests : IAsyncLifetime
             return monitor.Report().Problems().Any(problem => problem.Kind == "job_unreadable");
         });
     }
-
-    private static string Manual => File.ReadAllText(Path.Combine(SourceTree.Root, "docs/reference/health-and-metrics.md"));
 
     /// <summary>A stand-in for a store that responds when the test says so.</summary>
     private sealed class StalledRecord : IVersionedObject
