@@ -103,7 +103,7 @@ public sealed class SpoiledDumpTests(SpoiledDumpTests.Server server) : IClassFix
         await ExecuteAsync($"""
             CREATE TABLE invoices (Id bigint PRIMARY KEY AUTO_INCREMENT, Tick datetime(6), `Replica` text);
             INSERT INTO invoices (`Replica`) VALUES ('seed');
-            {new SqlFence("shop").ProvisionScript(SqlDialect.MySql)}
+            {new TenureTables { Fences = ["shop"] }.Script(SqlDialect.MySql)}
             {string.Join('\n', triggers)}
             DO 0
             """);
