@@ -16,7 +16,7 @@ public sealed class ScheduleCommandTests : IDisposable
     [Fact]
     public async Task It_shows_and_controls_the_job_of_a_host()
     {
-        using IHost host = BuildHost(ScheduledProcesses.Rarely, new TimeoutException("late"));
+        using IHost host = BuildHost(ScheduledProcesses.Rarely, new TimeoutException());
         await host.StartAsync();
         await Eventually.HasAsync("the host has claimed the job", _job.Job.GetStatusAsync);
 
@@ -30,7 +30,7 @@ public sealed class ScheduleCommandTests : IDisposable
         pause.Text.ShouldBe("'report' is paused");
         request.Text.ShouldBe("'report' will run when a replica of the set 'shop' has the job and is free");
         shown.Lines.ShouldContain("state     paused; --resume ends the pause");
-        shown.Lines[^1].ShouldEndWith("[red]web   failed: TimeoutException: late (manual)");
+        shown.Lines[^1].ShouldEndWith("[red]web   failed: TimeoutException (manual)");
         ((bool)resumed["paused"]!).ShouldBeFalse();
         ((string)resumed["nextTicks"]![0]!).ShouldEndWith("-02-28T15:00:00Z");
         ((string?)resumed["runs"]![0]!["result"]).ShouldBe("failed");
