@@ -25,7 +25,6 @@ sealed class Initial : Migration
             "Products",
             table => new { Id = table.Column<Guid>("uuid"), Name = table.Column<string>("text") },
             constraints: table => table.PrimaryKey("PK_Products", row => row.Id));
-        migrationBuilder.CreateFence("catalog");
     }
 
     protected override void Down(MigrationBuilder migrationBuilder)

@@ -13,14 +13,9 @@ builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
 builder.Services.AddDbContext<Catalog>(options => options.UseNpgsql(builder.Configuration.GetConnectionString("Catalog")));
 builder.Services.Configure<Tenure.LeaderElectionOptions>("catalog", builder.Configuration.GetSection("Election"));
 
-builder.Services.AddLeaderElection("catalog")
-    .UsePostgres()
-    .FenceDbContext<Catalog>()
-    .RunAtStartup<Catalog>("migrate", (db, token) => db.Database.MigrateAsync(token))
-    .ExecuteOnceAtStartup<Catalog>("seed", version: "1", async (db, token) =>
-    {
-        await db.Products.AddAsync(new Product { Name = "tea" }, token);
-    });
+builder.Services.AddTenure<Catalog>("catalog")
+    .MigrateAtStartup()
+    .SeedAtStartup<Catalog>("seed", version: "1", async (db, token) => await db.Products.AddAsync(new Product { Name = "tea" }, token));
 
 await using WebApplication app = builder.Build();
 app.MapGet("/products", (Catalog db) => db.Products.Select(product => product.Name).ToListAsync());

@@ -25,10 +25,9 @@ builder.Services.AddDbContext<Shop>(options => options.UseNpgsql(
 builder.Services.AddLeaderElection("shop")
     .UsePostgres(server)
     .FenceDbContext<Shop>(new() { PerTenant = true })
-    .WithStrictFencing()
     .RunForEachName<Shipping, TenantList>()
     .ServeOwnerEndpoints();
-builder.Services.AddHealthChecks().AddLeaderElection("shop").AddGroupReadiness("shop", tags: ["ready"]);
+builder.Services.AddHealthChecks().AddGroupReadiness("shop", tags: ["ready"]);
 
 await using WebApplication app = builder.Build();
 

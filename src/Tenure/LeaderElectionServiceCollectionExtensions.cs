@@ -63,18 +63,9 @@ public static class LeaderElectionServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Adds a set of scheduled jobs with one backend, one fence and one health check. Choose the backend and the fence on the
-    /// builder, and call <c>Add</c> on it for each job. The runs spread over the replicas, and idle jobs cost no requests. The
-    /// container offers the set as a <see cref="JobSet"/>.
-    /// </summary>
-    /// <exception cref="ArgumentException">The name is not valid, or was added before.</exception>
-    public static LeaderElectionBuilder AddJobs(this IServiceCollection services, string name, Action<JobSetOptions>? configure = null) =>
-        services.AddLeaderElection(name).RunJobs(configure);
-
-    /// <summary>
     /// Adds a provisioned directory as a <see cref="FencedDirectory"/> and an <see cref="IFence"/>. The host does not
     /// start if the directory has no fence, or if the host has elections and the fence is for none of them. The host raises
-    /// the fence before the works of its election start. For several directories, use <see cref="AddKeyedFencedDirectory"/>.
+    /// the fence before the works of its election start.
     /// </summary>
     public static IServiceCollection AddFencedDirectory(
         this IServiceCollection services, string path, FencedDirectoryOptions? options = null)
@@ -85,26 +76,6 @@ public static class LeaderElectionServiceCollectionExtensions
             .AddSingleton(provider => AsHostFence(provider.GetRequiredService<FencedDirectory>()))
             .AddSingleton<IHostedService>(
                 provider => new FencedDirectoryCheck(provider.GetRequiredService<FencedDirectory>(), ScopesIn(provider, services)));
-    }
-
-    /// <summary>
-    /// Adds a provisioned directory as a <see cref="FencedDirectory"/> with a key, for a host that writes to several
-    /// directories. Get it with <c>[FromKeyedServices(KEY)] FencedDirectory directory</c>. The host does not start if
-    /// the directory has no fence, or if the host has elections and the fence is for none of them.
-    /// </summary>
-    /// <exception cref="ArgumentException">A directory with this key was added before.</exception>
-    public static IServiceCollection AddKeyedFencedDirectory(
-        this IServiceCollection services, object serviceKey, string path, FencedDirectoryOptions? options = null)
-    {
-        ArgumentNullException.ThrowIfNull(serviceKey);
-        if (services.Any(service => service.ServiceType == typeof(FencedDirectory) && Equals(service.ServiceKey, serviceKey)))
-            throw new ArgumentException($"The fenced directory '{serviceKey}' was added before.", nameof(serviceKey));
-        services.TryAddKeyedSingleton<IFence>(serviceKey, (provider, key) => provider.GetRequiredKeyedService<FencedDirectory>(key));
-        return services
-            .AddKeyedSingleton(serviceKey, (provider, _) => Open(path, options, ScopesIn(provider, services)))
-            .AddSingleton(provider => AsHostFence(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey)))
-            .AddSingleton<IHostedService>(provider =>
-                new FencedDirectoryCheck(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey), services.ElectionNames()));
     }
 
     private static void StartWatches(HostedElection hosted, CancellationToken stopping)

@@ -1,4 +1,4 @@
-// One replica of a shop with a leader, a job, a job set and a group. tools/incidents/service.py starts three, plants a
+// One replica of a shop with a leader, three jobs and a group. tools/incidents/service.py starts three, plants a
 // fault, and keeps their logs. With --provision true, the program only creates the fence.
 
 using Microsoft.Extensions.Configuration;
@@ -31,12 +31,12 @@ builder.Services.AddLeaderElection("outbox").Configure(Configure).UsePostgres(co
     .RunWhileLeader((services, leadership, lost) =>
         journal.HoldAsync("outbox", leadership, () => ShopOf(services).RelayAsync(leadership, lost)));
 
-builder.Services.AddLeaderElection("report").Configure(Configure).UsePostgres(connectionString)
-    .RunOnSchedule(TimeSpan.FromSeconds(3), Job(seconds: 1), job => job.Attempts = settings.GetValue("attempts", 1));
-
-LeaderElectionBuilder jobs = builder.Services.AddJobs("shop").Configure(Configure).UsePostgres(connectionString);
-jobs.Add("invoices", TimeSpan.FromSeconds(4), Job(seconds: 0.8));
-jobs.Add("cleanup", TimeSpan.FromSeconds(5), Job(seconds: 0.3));
+builder.Services.AddTenure("shop")
+    .WithoutDatabase(election => election.Configure(Configure).UsePostgres(connectionString))
+    .Configure(options => options.ConfigureJobDefaults(job => job.Attempts = 1))
+    .AddJob("report", "@every 3s", Job(seconds: 1), job => job.Attempts = settings.GetValue("attempts", 1))
+    .AddJob("invoices", "@every 4s", Job(seconds: 0.8))
+    .AddJob("cleanup", "@every 5s", Job(seconds: 0.3));
 
 builder.Services.AddLeaderElection("orders").Configure(Configure).UsePostgres(connectionString)
     .RunForEachPartition(
@@ -54,7 +54,7 @@ void Configure(LeaderElectionOptions options)
     options.RetryDelay = TimeSpan.FromSeconds(1);
 }
 
-Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> Job(double seconds) => (services, tick, leadership, lost) =>
-    journal.RunAsync(tick, leadership, () => ShopOf(services).SummarizeAsync(tick, seconds, lost), lost);
+Func<Shop, Tick, CancellationToken, Task> Job(double seconds) => (shop, tick, lost) =>
+    journal.RunAsync(tick, Leadership.Current!, () => shop.SummarizeAsync(tick, seconds, lost), lost);
 
 static Shop ShopOf(IServiceProvider services) => services.GetRequiredService<Shop>();

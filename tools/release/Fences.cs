@@ -27,7 +27,14 @@ async Task WriteTablesAsync(DbConnection connection)
     Tick tick = new("job", new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
     byte[] entry = [0, 255];
     await job.ProvisionAsync(connection);
-    await job.ExecuteOnceAsync(connection, leader, tick, (_, transaction, _) => job.AppendLogAsync(transaction, leader, entry));
+    await job.RaiseAsync(connection, leader);
+    await using (DbTransaction transaction = await connection.BeginTransactionAsync())
+    {
+        await job.ClaimOnceAsync(transaction, leader, tick);
+        await job.AppendLogAsync(transaction, leader, entry);
+        await transaction.CommitAsync();
+    }
+
     await orders.ProvisionAsync(connection);
     await orders.ExecuteAsync(connection, owner, (_, transaction, _) => orders.AppendLogAsync(transaction, owner, entry));
 }

@@ -4,7 +4,7 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.AspNetCore;
 
-/// <summary>A job of <c>RunOnSchedule</c> or of a job set, as far as this replica knows it.</summary>
+/// <summary>A job, as far as this replica knows it.</summary>
 internal sealed record ApplicationJob : JobListItem
 {
     private readonly JobOverview _overview;
@@ -21,10 +21,10 @@ internal sealed record ApplicationJob : JobListItem
         Problem = overview.Finding?.Problem ?? (RunsHere(overview) ? null : Summary.Verdict.Problem);
     }
 
-    /// <summary>The job's own registration, or that of its set.</summary>
+    /// <summary>The registration of its set.</summary>
     public HostedElection Owner { get; }
 
-    public string? Set => IsSet(Owner) ? Owner.Name : null;
+    public string Set => Owner.Name;
 
     public ScheduleState? State { get; private init; }
 
@@ -36,29 +36,21 @@ internal sealed record ApplicationJob : JobListItem
         : (Owner, _overview.Name);
 
     /// <summary>A replica whose slots are full learns late that another one has run the tick again.</summary>
-    public bool AwaitsRerun => Set is not null
-        && (State?.Last is { IsRerun: true, Status: RunStatus.Running } || State?.Reruns?.Any(rerun => rerun.Attempt == 1) == true);
+    public bool AwaitsRerun =>
+        State?.Last is { IsRerun: true, Status: RunStatus.Running } || State?.Reruns?.Any(rerun => rerun.Attempt == 1) == true;
 
     public static bool IsSet(HostedElection hosted) => hosted.Registration.Workload is JobSetWorkload;
 
-    /// <summary>Returns the job of <c>RunOnSchedule</c>, without its record.</summary>
-    public static ApplicationJob Of(HostedElection hosted, DateTimeOffset now)
-    {
-        bool isEnabled = hosted.Services.OptionsOf<ScheduleOptions>(hosted.Name).Enabled;
-        return new(hosted, new JobOverview(hosted.Name, State: null, IsRegistered: true, isEnabled, Finding: null), now);
-    }
-
     /// <summary>Whether this replica and those that run the job disagree on whether it needs attention.</summary>
     public bool Contradicts(HashSet<string> failedJobs) =>
-        Set is not null && Problem != JobProblem.Unreachable && failedJobs.Contains(Summary.Id) != Passes(JobFilter.Problems)
+        Problem != JobProblem.Unreachable && failedJobs.Contains(Summary.Id) != Passes(JobFilter.Problems)
         && (failedJobs.Contains(Summary.Id) || !RunsHere(_overview));
 
-    /// <summary>Whether only a read can show if other replicas still run this disabled job of a set.</summary>
+    /// <summary>Whether only a read can show if other replicas still run this disabled job.</summary>
     public bool NeedsRead(DateTimeOffset now) =>
         !_overview.IsEnabled && (State is null || VerdictOf(Owner, _overview, now) is { IsOverdue: true } or { IsRunning: true });
 
-    public ScheduledJob Open() =>
-        Set is null ? Owner.GetService<ScheduledJob>() : Owner.GetService<JobSet>().GetJob(_overview.Name);
+    public ScheduledJob Open() => Owner.GetService<JobSet>().GetJob(_overview.Name);
 
     public ApplicationJob With(Reading<JobSnapshot> record)
     {
@@ -69,7 +61,7 @@ internal sealed record ApplicationJob : JobListItem
         JobSummary summary = Summarize(Owner, _overview.With(record.Value), record.At);
         ApplicationJob read = this with { Summary = summary, State = record.Value.State };
         // The record shows neither a wrong expression nor a replica that cannot use the record.
-        bool keepsProblem = Set is not null && Problem is JobProblem.Invalid or JobProblem.Unreadable;
+        bool keepsProblem = Problem is JobProblem.Invalid or JobProblem.Unreadable;
         return keepsProblem ? read : read with { Problem = summary.Verdict.Problem, Note = null };
     }
 

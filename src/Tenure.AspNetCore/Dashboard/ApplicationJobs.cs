@@ -19,7 +19,6 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
     /// <summary>How many disabled jobs of a set one list reads again. It reports the number of further ones.</summary>
     private const int MaxDisabledReads = 50;
 
-    private readonly HostedElection[] _singles = [.. hosted.Where(each => JobWork.IsIn(each.Registration))];
     private readonly (HostedElection Owner, Lazy<HashSet<string>> DisabledSources)[] _sets =
         [.. hosted.Where(ApplicationJob.IsSet).Select(set => (set, new Lazy<HashSet<string>>(() => DisabledSourcesOf(set))))];
 
@@ -53,11 +52,7 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
             .Where(job => job.Summary.HasName(name) && (set is null || job.Set == set))];
         if (found is [var only]) return only;
         if (found.Length > 0)
-        {
-            return found.FirstOrDefault(job => job.Set == set)
-                ?? throw RefusalException.BadRequest($"Several sets have a job '{name}'. Add 'set'.");
-        }
-
+            return set is null ? throw RefusalException.BadRequest($"Several sets have a job '{name}'. Add 'set'.") : found[0];
         ThrowIfIncomplete(problems);
         throw RefusalException.NotFound($"This application has no job '{name}'.");
     }
@@ -149,7 +144,7 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
 
     private async Task<ApplicationJob> ReadInTurnAsync(ApplicationJob job, SemaphoreSlim slots, Action<ProblemRow> report)
     {
-        bool isWatched = job.Set is not null && job.State?.Last is not { Status: RunStatus.Running };
+        bool isWatched = job.State?.Last is not { Status: RunStatus.Running };
         TimeSpan maxAge = isWatched ? ReadCache.Lasting : ReadCache.Recent;
         if (job.AwaitsRerun) maxAge = ReadCache.Live;
         Reading<JobSnapshot> record = await cache.GetAsync(job.Key, maxAge, async timeout =>
@@ -172,17 +167,9 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
 
     private async Task<List<ApplicationJob>> ListAsync(Action<ProblemRow> report)
     {
-        Task<ApplicationJob[]> singles = Task.WhenAll(_singles.Select(ReadSingleAsync));
         IEnumerable<ApplicationJob>[] sets =
             await Task.WhenAll(_sets.Select(set => ListSetAsync(set.Owner, set.DisabledSources.Value, report)));
-        return [.. await singles, .. sets.SelectMany(jobs => jobs)];
-
-        // Each of these jobs holds a lease, whose renewals cost more than this read.
-        async Task<ApplicationJob> ReadSingleAsync(HostedElection owner)
-        {
-            ApplicationJob job = ApplicationJob.Of(owner, cache.Now);
-            return Apply(job, await ReadRecordAsync(job, ReadCache.Recent), report);
-        }
+        return [.. sets.SelectMany(jobs => jobs)];
     }
 
     private async Task<IEnumerable<ApplicationJob>> ListSetAsync(

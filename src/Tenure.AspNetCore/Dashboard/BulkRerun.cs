@@ -29,7 +29,7 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
             List<Outcome> visited = [];
             foreach (ApplicationJob[] batch in ofOwner.Chunk(ReadCache.MaxConcurrentReads))
                 visited.AddRange(await Task.WhenAll(batch.Select(job => VisitAsync(job, timeout))));
-            if (failedUntil is not null && ApplicationJob.IsSet(ofOwner.Key)) await AnnounceAsync(ofOwner.Key, visited, timeout);
+            if (failedUntil is not null) await AnnounceAsync(ofOwner.Key, visited, timeout);
             outcomes.AddRange(visited);
         }
 

@@ -41,7 +41,7 @@ internal static class ScheduleFlags
         "--missed", "Which ticks run after they were missed by more than a minute.", "latest", "latest", "all", "none");
 
     private static readonly Option<int> Attempts = CommonOptions.Number(
-        "--attempts", "How often a tick may start if it fails or is interrupted.", 1, ScheduleOptions.MaxAttempts, Defaults.AttemptsInUse);
+        "--attempts", "How often a tick may start if it fails or is interrupted.", 1, ScheduleOptions.MaxAttempts, 1);
 
     private static readonly Option<int> RetryDelay = CommonOptions.Seconds(
         "--retry-delay",
@@ -124,6 +124,8 @@ internal static class ScheduleFlags
         SkipWhileRunning = parsed.GetValue(SkipWhileRunning),
         Jitter = TimeSpan.FromSeconds(parsed.GetValue(Jitter)),
         HistoryLength = parsed.GetValue(HistoryLength),
+        // A command has only its exit code.
+        KeepErrorMessages = false,
     };
 
     public static TimeSpan DrainTimeoutOf(ParseResult parsed) => TimeSpan.FromSeconds(parsed.GetValue(DrainTimeout));

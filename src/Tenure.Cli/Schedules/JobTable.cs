@@ -26,7 +26,7 @@ internal static class JobTable
         if (set is not null && found.Jobs.Count == 0 && !await new JobCatalog(election).ExistsAsync(cancellationToken))
         {
             throw new CommandFailedException(
-                $"there is no job set '{set}' {service.Place(parsed)}: give the name that the program passes to AddJobs",
+                $"there is no job set '{set}' {service.Place(parsed)}: give the name that the program passes to AddTenure",
                 ExitCode.WrongUsage);
         }
 

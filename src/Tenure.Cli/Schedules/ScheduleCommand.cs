@@ -14,7 +14,7 @@ internal static class ScheduleCommand
     private const string About = """
         List the scheduled jobs, or show and control one of them.
 
-        A job is one of `tenure run --schedule`, or of AddJobs or RunOnSchedule in a .NET program.
+        A job is one of `tenure run --schedule`, or of AddTenure in a .NET program.
         The exit code is 2 if there is no such job or it refuses the change, and 1 if the service does not respond or a
         job's record cannot be read.
         """;
@@ -28,7 +28,7 @@ internal static class ScheduleCommand
 
     private static readonly Option<string?> Set = new("--set")
     {
-        Description = "List only the jobs of this set of AddJobs. It needs no permission to enumerate the backend.",
+        Description = "List only the jobs of the application with this name in AddTenure. It needs no permission to enumerate the backend.",
         HelpName = "NAME",
         CustomParser = result => CommonOptions.Name(result, "--set: the name"),
     };

@@ -4,7 +4,7 @@ using Tenure.Simulator.World;
 namespace Tenure.Simulator.Audits;
 
 /// <summary>What the seed decides about an audited application before it starts.</summary>
-/// <param name="IsSet">False if the application has one job with <c>RunOnSchedule</c>.</param>
+/// <param name="IsSet">False if the application has one job of <c>tenure run</c>.</param>
 /// <param name="Tenants">How many it has at first. Without any, it has no source.</param>
 /// <param name="HasOldRecords">Whether its jobs begin with records that have only the fields of the first release.</param>
 /// <param name="HourlyPermille">The share of the schedules that have one tick in an hour.</param>

@@ -5,7 +5,7 @@ using Tenure.Simulator.Records;
 
 namespace Tenure.Simulator.Schedules;
 
-/// <summary>A replica of a job set, as with <c>AddJobs</c>. The library's dispatcher decides when it leads.</summary>
+/// <summary>A replica of a job set. The library's dispatcher decides when it leads.</summary>
 internal sealed class OnDemandReplica : ScheduleCandidate
 {
     /// <summary>A lease may be taken this many milliseconds before a tick.</summary>
@@ -62,7 +62,7 @@ internal sealed class OnDemandReplica : ScheduleCandidate
 
     protected override Task TakePartAsync(CancellationToken stopping)
     {
-        ScheduleOptions other = new() { Expression = OtherJobs.Expression };
+        ScheduleOptions other = new() { Expression = OtherJobs.Expression, Attempts = 1, KeepErrorMessages = false };
         JobDefinition[] jobs =
         [
             Define(RecordScenario.Election, Job.OptionsFor(Cadence)),

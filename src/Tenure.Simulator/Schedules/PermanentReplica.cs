@@ -5,7 +5,7 @@ using Tenure.Simulator.Records;
 
 namespace Tenure.Simulator.Schedules;
 
-/// <summary>A replica that campaigns all the time, as with <c>RunOnSchedule</c>.</summary>
+/// <summary>A replica that campaigns all the time, as <c>tenure run</c> does.</summary>
 internal sealed class PermanentReplica : ScheduleCandidate
 {
     private readonly SingleJob _job;

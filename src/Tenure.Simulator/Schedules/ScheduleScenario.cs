@@ -111,5 +111,6 @@ internal sealed record ScheduleScenario(
         Jitter = TimeSpan.FromMilliseconds(Jitter),
         SkipWhileRunning = SkipWhileRunning,
         RetryUntilNextTick = RetryUntilNextTick,
+        KeepErrorMessages = false,
     };
 }

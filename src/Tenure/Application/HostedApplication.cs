@@ -65,19 +65,11 @@ internal sealed class HostedApplication : IApplication
     /// <summary>Begins a sentence about this application.</summary>
     public override string ToString() => $"AddTenure(\"{Name}\")";
 
-    /// <summary>The application becomes a job set only with its first job, so that it can be a leader instead.</summary>
     public void Add(JobRegistration job)
     {
         Claim(Name, "the application with its jobs", isShared: true);
         Claim(job.Name, "a job", isShared: false);
-        if (Own.Registration.Workload is null) Own.RunJobs(Configure, Options.Jobs);
-        JobSetBuilderExtensions.Register(Own, job.Name, job);
-
-        void Configure(JobSetOptions set)
-        {
-            set.ToleratesFailedJobs = !Options.FailedJobsDegradeHealth;
-            Options.JobSet?.Invoke(set);
-        }
+        Options.Jobs.Add(Own, job);
     }
 
     /// <summary>Returns the election or the group for a kind of work, and adds it if it is new.</summary>

@@ -27,7 +27,7 @@ public sealed class TenureOptions
     /// Whether a failing or overdue job makes the health check degraded, on all replicas; by default true. The check's
     /// description, the log, the dashboard and the metrics show such a job in either case.
     /// </summary>
-    public bool FailedJobsDegradeHealth { get; set; } = true;
+    public bool FailedJobsDegradeHealth { get => Jobs.FailedJobsDegradeHealth; set => Jobs.FailedJobsDegradeHealth = value; }
 
     /// <summary>
     /// Whether a host in the environment Development may use a database that a host in another environment has used; by default
@@ -48,12 +48,7 @@ public sealed class TenureOptions
     internal bool IsContradictory { get; private set; }
 
     /// <summary>The host runs them as a set only if the application has a job.</summary>
-    internal JobSetWorkload Jobs { get; } = new()
-    {
-        Defaults = job => job.RetriesByDefault = job.KeepErrorMessages = job.MessagesHaveStackTraces = true,
-    };
-
-    internal Action<JobSetOptions>? JobSet { get; private set; }
+    internal JobSetWorkload Jobs { get; } = new();
 
     /// <summary>Sets options for all jobs of the application, such as the time zone. A job's own options override them.</summary>
     public void ConfigureJobDefaults(Action<ScheduleOptions> configure) =>
@@ -65,7 +60,7 @@ public sealed class TenureOptions
     public void ConfigureJobs(IConfiguration configuration) =>
         Jobs.Configurations.Add(configuration ?? throw new ArgumentNullException(nameof(configuration)));
 
-    /// <summary>Sets how many jobs a replica runs at a time, and how often it lists the tenants of its jobs.</summary>
+    /// <summary>Sets how many jobs a replica runs at a time, and how often it reads their tenants and schedules.</summary>
     public void ConfigureJobSet(Action<JobSetOptions> configure) =>
-        JobSet += configure ?? throw new ArgumentNullException(nameof(configure));
+        Jobs.Configure += configure ?? throw new ArgumentNullException(nameof(configure));
 }

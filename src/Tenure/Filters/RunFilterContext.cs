@@ -18,7 +18,7 @@ public sealed class RunFilterContext
     /// <summary>The token that the work gets. It is cancelled when the run must stop.</summary>
     public CancellationToken CancellationToken => _call.Lost;
 
-    /// <summary>The name that the source of <c>AddForEach</c> or <c>RunForEachName</c> has returned; null in other runs.</summary>
+    /// <summary>The tenant of a job or a work, or the name in <c>RunForEachName</c>; null in other runs.</summary>
     public string? Tenant => Tick?.ScheduleName ?? Partition?.ListedName;
 
     /// <summary>The tick of a job; null in other runs.</summary>

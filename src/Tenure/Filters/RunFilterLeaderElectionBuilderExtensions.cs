@@ -20,7 +20,7 @@ public static class RunFilterLeaderElectionBuilderExtensions
         hosted => WorkActivator.MissingService<TFilter>(hosted.Services));
 
     /// <inheritdoc cref="AddRunFilter{TFilter}" path="/summary"/>
-    /// <param name="builder">The result of <c>AddJobs</c> or <c>AddLeaderElection</c>.</param>
+    /// <param name="builder">The election or the group.</param>
     /// <param name="filter">Works like <see cref="IRunFilter.InvokeAsync"/>.</param>
     public static LeaderElectionBuilder AddRunFilter(
         this LeaderElectionBuilder builder, Func<RunFilterContext, RunFilterDelegate, Task> filter) => Add(builder, filter, problem: null);

@@ -18,6 +18,10 @@ internal sealed class HostedElection(Registration registration, IServiceProvider
 
     public LeaderElection Election => field ??= services.Election(Name);
 
+    /// <summary>Ticks follow the container's clock, so that a test can let a week pass without ending a lease.</summary>
+    public TimeProvider Clock => Election.Clock.Checked(
+        services.GetService<TimeProvider>() is { } own && own != TimeProvider.System ? own : Election.Runtime.Time);
+
     /// <summary>The host's logger. A candidate that the application has registered may have another one, or none.</summary>
     public ILogger Logger { get; } = services.GetRequiredService<ILogger<LeaderElection>>();
 

@@ -26,7 +26,7 @@ internal sealed class Registry
         {
             // A test may have removed the election, to add it again. Its work and fences stay unless they are gone too.
             earlier = FindService(typeof(Registration))?.KeyedImplementationInstance as Registration;
-            if (FindService(typeof(ILeaderElection)) is not null) throw AddedBefore(name, earlier?.Workload);
+            if (FindService(typeof(ILeaderElection)) is not null) throw AddedBefore(name);
         }
 
         Registration registration = earlier?.ForNewBuilder() ?? new Registration(name);
@@ -39,11 +39,9 @@ internal sealed class Registry
 
     public Registration? Find(string name) => _services.GetKeyedService<Registration>(name);
 
-    private static ArgumentException AddedBefore(string name, IWorkload? workload) => new(
-        (workload is { HasManyElections: true, HasPartitions: false }
-            ? $"The job set '{name}' was added before. Add its other jobs to the result of the first AddJobs"
-            : $"The election '{name}' was added before. Add its other work to the result of the first AddLeaderElection")
-        + ", and give each election and job set its own name. Or use AddTenure, which each module can call with the same name.",
+    private static ArgumentException AddedBefore(string name) => new(
+        $"The election '{name}' was added before. Give each its own name, or add the other work to the first call's result. "
+        + "AddTenure can be called in each module with the same name.",
         nameof(name));
 
     /// <summary>Saves a search through all services for each new name. Copies of a collection share it.</summary>

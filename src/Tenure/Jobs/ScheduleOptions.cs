@@ -29,8 +29,8 @@ public sealed class ScheduleOptions : IOptionTable
     public MissedTicks? Missed { get; set; }
 
     /// <summary>
-    /// How often a tick may start. With <c>AddTenure</c>, the default is 3, and for a planned tick that keeps failing up to 12, within
-    /// four hours and before the next tick. Otherwise it is 1. With more than 1, a tick that has failed or was
+    /// How often a tick may start. The default is 3, and for a planned tick that keeps failing up to 12, within
+    /// four hours and before the next tick. With more than 1, a tick that has failed or was
     /// interrupted starts again, on whichever replica leads, before any later tick. Make the job idempotent then.
     /// Up to ten interruptions by a planned stop then use no attempt.
     /// </summary>
@@ -64,10 +64,10 @@ public sealed class ScheduleOptions : IOptionTable
     public int HistoryLength { get; set; } = ScheduleState.MaxRuns;
 
     /// <summary>
-    /// Whether the history keeps the message of a failed run's exception. By default it keeps only the type. With <c>AddTenure</c>
-    /// the default is true, and the last failed runs then also keep their stack trace.
+    /// Whether the history keeps the message of a failed run's exception, and for the last ones the stack trace; by default true.
+    /// Otherwise it keeps only the type.
     /// </summary>
-    public bool KeepErrorMessages { get; set; }
+    public bool KeepErrorMessages { get; set; } = true;
 
     /// <summary>
     /// Whether the last runs keep their stack trace, last log lines, progress and trace id; by default false. This includes the
@@ -75,13 +75,7 @@ public sealed class ScheduleOptions : IOptionTable
     /// </summary>
     public bool KeepOutput { get; set; }
 
-    /// <summary>Whether a failed run that keeps its message also stores an output, without log lines.</summary>
-    internal bool MessagesHaveStackTraces { get; set; }
-
-    /// <summary>Whether a failed tick is retried if <see cref="Attempts"/> is not set.</summary>
-    internal bool RetriesByDefault { get; set; }
-
-    internal int AttemptsInUse => Attempts ?? (RetriesByDefault ? UsualAttempts : 1);
+    internal int AttemptsInUse => Attempts ?? UsualAttempts;
 
     internal bool IsAtomic { get; init; }
 
@@ -138,7 +132,7 @@ public sealed class ScheduleOptions : IOptionTable
             (long)RetryDelay.TotalMilliseconds)
         {
             RetryUntilNextTick = RetryUntilNextTick,
-            ExtendsRetries = RetriesByDefault && Attempts is null && Missed != MissedTicks.None,
+            ExtendsRetries = Attempts is null && Missed != MissedTicks.None,
             IsAtomic = IsAtomic,
             OwesTicks = IsAtomic && Missed is null or MissedTicks.All,
             LimitsCatchUp = Missed is null,

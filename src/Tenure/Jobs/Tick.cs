@@ -38,7 +38,7 @@ public sealed record Tick
     /// <summary>Whether this is a past tick that an operator runs again. Later ticks may have run already.</summary>
     public bool IsRerun { get; init; }
 
-    /// <summary>In a job of <c>AddForEach</c>, the name that its source has returned, such as the tenant. Otherwise null.</summary>
+    /// <summary>The tenant, in a job with tenants. Otherwise null.</summary>
     public string? ScheduleName { get; init; }
 
     /// <summary>

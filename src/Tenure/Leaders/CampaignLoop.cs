@@ -25,12 +25,10 @@ internal static class CampaignLoop
         // A candidate that the application has registered itself has no such monitor yet.
         if (!election.Journal.IsHosted) election.Health.SetMonitor(new OtherKindMonitor(election.Health));
         GroupExclusion exclusion = new(election);
-        bool needsDate = hosted.Registration.Workload is LeaderWorkload workload && workload.Works.Any(work => work.NeedsDate);
         return RunAsync(election, exclusion, CampaignAsync, lead, stoppingToken);
 
         async Task<Leadership> CampaignAsync()
         {
-            if (needsDate) await WaitForClockAsync(election, stoppingToken);
             election.Monitor.LeaderPolled += LogOnce;
             try
             {
@@ -49,17 +47,6 @@ internal static class CampaignLoop
             election.Journal.Waiting(leader);
             exclusion.WarmUp();
         }
-    }
-
-    /// <summary>Precedes the campaign for a work that needs the date.</summary>
-    public static async Task WaitForClockAsync(LeaderElection election, CancellationToken stopping)
-    {
-        if (await election.Clock.CheckAsync(stopping) is null) return;
-
-        // The campaign reports an outage. But if only the clock cannot be read, each leadership ends at once.
-        bool needsPause = !election.Clock.IsWrong && election.Health.LastToken is not null;
-        if (needsPause) await election.Runtime.DelayAsync(election.Options.RetryDelay, stopping);
-        await election.Clock.WaitWhileWrongAsync(stopping);
     }
 
     /// <inheritdoc cref="GroupExclusion.AdmitAsync"/>

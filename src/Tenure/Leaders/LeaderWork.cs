@@ -8,12 +8,6 @@ internal record LeaderWork(Func<WorkScope, Leadership, CancellationToken, Task> 
     /// <summary>Whether the work may go on for the drain timeout after its token was cancelled for a resignation.</summary>
     public bool Drains { get; init; }
 
-    /// <summary>Whether a replica with a wrong clock must leave the leadership to the others.</summary>
-    public bool NeedsDate { get; init; }
-
-    /// <summary>Wraps the host's campaigns, for a work that also acts on a standby. An election has one such work at most.</summary>
-    public Func<HostedElection, Func<CancellationToken, Task>, CancellationToken, Task>? TakePartAsync { get; init; }
-
     /// <summary>Whether it is the application's code itself. A work of the library filters the code that it calls.</summary>
     public bool IsUserCode { get; init; }
 

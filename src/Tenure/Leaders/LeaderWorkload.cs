@@ -10,11 +10,6 @@ internal sealed class LeaderWorkload(IReadOnlyList<LeaderWork> works) : IWorkloa
     public IEnumerable<string> StartupProblems(HostedElection hosted) =>
         Works.Select(work => work.Problem?.Invoke(hosted)).OfType<string>();
 
-    public Task RunAsync(HostedElection hosted, CancellationToken stopping) =>
-        Works.SingleOrDefault(work => work.TakePartAsync is not null) is { TakePartAsync: { } takePart }
-            ? takePart(hosted, ended => CampaignAsync(hosted, ended), stopping)
-            : CampaignAsync(hosted, stopping);
-
-    private Task CampaignAsync(HostedElection hosted, CancellationToken stopping) => CampaignLoop.RunAsync(
+    public Task RunAsync(HostedElection hosted, CancellationToken stopping) => CampaignLoop.RunAsync(
         hosted, leadership => new LeadershipRun(hosted, leadership, Works, stopping).RunAsync(), stopping);
 }

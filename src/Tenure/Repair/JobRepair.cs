@@ -127,7 +127,7 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
         foreach (IDatabaseFence database in databases)
             await UseAsync(database, position => position.ReadAsWriterAsync(cancellationToken), cancellationToken);
         using LeaderElection? sibling = job.Election == target.Name ? null : target.Owner.OpenJob(job.Election);
-        await SingleJobAccess.RequestAsync(sibling ?? target.Owner, cancellationToken);
+        await RecordAccess.RequestAsync(sibling ?? target.Owner, cancellationToken);
     }
 
     private Task ChangeAsync(Func<ScheduleState, ScheduleState> change, CancellationToken cancellationToken) =>

@@ -10,7 +10,7 @@ namespace Tenure.Repair;
 /// Compares a host's jobs at the startup and after a store has gone back, and reports the differences. An idle job would otherwise
 /// look healthy until its tick. Leaders and groups need no watch, because their fences refuse them at once.
 /// </summary>
-/// <param name="target">A set or a single job.</param>
+/// <param name="target">A job set.</param>
 /// <param name="known">Returns the jobs with their records as this replica last saw them.</param>
 internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> known) : IWorkloadMonitor
 {
@@ -51,7 +51,7 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
         // A test may give all its contexts one connection, which must not be used from the background.
         RepairTarget target = RepairTarget.Of(hosted);
         if (!target.HasJobs || hosted.Election.Backend is InMemoryElectionBackend) return;
-        JobWatch watch = new(target, hosted.Registration.Workload is JobSetWorkload ? OfSet : OfSingleJob);
+        JobWatch watch = new(target, OfSet);
         hosted.Election.Health.SetMonitor(watch);
 
         // Some drivers block, so it stays off the threads of the elections.
@@ -59,12 +59,6 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
 
         IEnumerable<Subject> OfSet() => hosted.GetService<HostedJobSet>().Dispatcher.GetJobs()
             .Where(job => job is { Election: not null, State: not null }).Select(job => new Subject(job.Election!, job.State));
-
-        // Only the leader's copy of the record is current.
-        IEnumerable<Subject> OfSingleJob() =>
-            hosted.GetService<SingleJob>() is { Candidate.Health.Leadership: not null, Runner.Remembered: { } state } job
-                ? [new Subject(job.Candidate.Name, state)]
-                : [];
     }
 
     /// <summary>The job's own verdict reports what its record shows: a cursor in the future, and lost ticks.</summary>

@@ -33,11 +33,11 @@ internal sealed record RepairTarget(LeaderElection Owner, IReadOnlyList<IFence> 
     public static TimeSpan TimeoutOf(LeaderElection owner) => (3 * owner.Options.LeaseDuration).AtLeast(TimeSpan.FromMinutes(1));
 
     public static RepairTarget Of(HostedElection hosted) =>
-        new(hosted.Election, hosted.Fences, JobWork.ClockOf(hosted.Services, hosted.Name))
+        new(hosted.Election, hosted.Fences, hosted.Clock)
         {
             FurtherFences = hosted.FurtherFences,
             IsGroup = hosted.Registration.HasPartitions,
-            HasJobs = hosted.Registration.Workload is JobSetWorkload || JobWork.IsIn(hosted.Registration),
+            HasJobs = hosted.Registration.Workload is JobSetWorkload,
             IsHosted = true,
         };
 }

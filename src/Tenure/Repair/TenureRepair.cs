@@ -48,7 +48,6 @@ public sealed class TenureRepair
         foreach (IFence fence in target.Fences) await fence.GetStatusAsync(cancellationToken);
         if (!target.HasJobs) return [target.Name];
         HashSet<string> elections = await RepairPlanner.FindElectionsAsync(target.Owner, cancellationToken);
-        if (hosted.Registration.Workload is not JobSetWorkload) return elections;
         elections.UnionWith(hosted.GetService<HostedJobSet>().Dispatcher.GetJobs().Select(job => job.Election).OfType<string>());
 
         // A tenant that has left may return.

@@ -2,22 +2,15 @@ using Tenure.Jobs;
 
 namespace Tenure;
 
-/// <summary>A job of a set or of <c>RunOnSchedule</c>, as a <see cref="WorkTester"/> needs it.</summary>
-internal sealed record RegisteredJob(
-    HostedElection Hosted,
-    string Name,
-    bool HasTenants,
-    Func<ScheduleOptions> GetOptions,
-    Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> Work)
+/// <summary>A job as a <see cref="WorkTester"/> needs it.</summary>
+internal sealed record RegisteredJob(HostedElection Hosted, JobSetWorkload Set, JobRegistration Declared)
 {
-    public static IEnumerable<RegisteredJob> In(HostedElection hosted) => hosted.Registration.Workload switch
-    {
-        JobSetWorkload set => set.Jobs.Values.Select(
-            job => new RegisteredJob(hosted, job.Name, HasTenants: job.Source is not null, () => set.OptionsOf(job), job.Work)),
-        LeaderWorkload leader => leader.Works.OfType<JobWork>().Select(job => new RegisteredJob(
-            hosted, hosted.Name, HasTenants: false, () => hosted.Services.OptionsOf<ScheduleOptions>(hosted.Name), job.RunTickAsync)),
-        _ => [],
-    };
+    public string Name => Declared.Name;
+
+    private bool HasTenants => Declared.Source is not null;
+
+    public static IEnumerable<RegisteredJob> In(HostedElection hosted) =>
+        hosted.Registration.Workload is JobSetWorkload set ? set.Jobs.Values.Select(job => new RegisteredJob(hosted, set, job)) : [];
 
     /// <summary>A test may name a tenant's job as it was registered, or as its runs see it.</summary>
     public bool Has(Tick tick) => tick.Job == Name || tick.Job == NameOf(tick);
@@ -30,7 +23,7 @@ internal sealed record RegisteredJob(
         {
             throw new ArgumentException(HasTenants
                 ? $"The job '{Name}' runs for each tenant. Pass a tenant, or set {nameof(Tick.ScheduleName)} in its tick."
-                : $"The job '{Name}' has no tenants, because it was not added with AddForEach.");
+                : $"The job '{Name}' has no tenants, because it was not added with AddTenantJob.");
         }
 
         return new Tick(NameOf(tick), tick.Time, tick.Attempt)

@@ -34,13 +34,13 @@ public sealed class WorkTester
         Registry.Of(_services).Registrations.Select(each => _services.GetRequiredKeyedService<HostedElection>(each.Name));
 
     /// <summary>Runs a job for a new tick, at the time of the container's <see cref="TimeProvider"/>.</summary>
-    /// <param name="job">The name in <c>Add</c> or <c>AddForEach</c>, or that of the election with <c>RunOnSchedule</c>.</param>
-    /// <param name="tenant">For a job of <c>AddForEach</c>. The source is not read.</param>
+    /// <param name="job">The job's name.</param>
+    /// <param name="tenant">For a job with tenants. Their list is not read.</param>
     /// <param name="cancellationToken">Cancels the run, which then throws.</param>
     public Task RunJobAsync(string job, string? tenant = null, CancellationToken cancellationToken = default)
     {
         long time = Timetable.Now(_services.GetService<TimeProvider>() ?? TimeProvider.System);
-        // ExecuteOnceAsync skips a tick that is not later than the last one.
+        // An atomic job skips a tick that is not later than the last one.
         lock (_gate) time = _lastTick = Math.Max(time, _lastTick + 1);
         Tick tick = new(job, DateTimeOffset.FromUnixTimeMilliseconds(time)) { ScheduleName = tenant };
         return RunTickAsync(tick, mustBeNew: true, cancellationToken);
@@ -124,7 +124,7 @@ public sealed class WorkTester
         RegisteredJob[] jobs = [.. Elections.SelectMany(RegisteredJob.In)];
         RegisteredJob job = Array.Find(jobs, each => each.Has(tick)) ?? throw Unknown("job", tick.Job, jobs.Select(each => each.Name));
         Tick own = job.ForRun(tick);
-        bool hasAttemptLeft = own.Attempt < job.GetOptions().AttemptsInUse;
+        bool hasAttemptLeft = own.Attempt < job.Set.OptionsOf(job.Declared).AttemptsInUse;
 
         await using TestLeadership leader = await TestLeadership.BeginAsync(job.Hosted, own.Job, IsFormerLeader);
         using TickRun run = new(job.Hosted.Election, leader.Leadership, CancellationToken.None) { IsRetried = _ => hasAttemptLeft };
@@ -145,7 +145,7 @@ public sealed class WorkTester
         Task RunAsync(WorkScope scope, CancellationToken lost)
         {
             leader.OnStarting();
-            return TickAttempt.RunAsync(job.Work, scope, own, lost);
+            return TickAttempt.RunAsync(job.Declared.Work, scope, own, lost);
         }
     }
 

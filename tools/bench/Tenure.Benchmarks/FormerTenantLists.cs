@@ -65,9 +65,11 @@ internal static class FormerTenantLists
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Error);
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        LeaderElectionBuilder jobs = builder.Services.AddJobs("shop", set => set.SourceInterval = TimeSpan.FromSeconds(1));
-        (IsEtcd(store) ? jobs.UseEtcd(store) : jobs.UsePostgres(store))
-            .AddForEach("bill", (_, _) => Task.FromResult(Tenants()), (_, _, _, _) => Task.CompletedTask);
+        builder.Services.AddTenure("shop")
+            .WithoutDatabase(election => _ = IsEtcd(store) ? election.UseEtcd(store) : election.UsePostgres(store))
+            .Configure(options => options.ConfigureJobSet(set => set.SourceInterval = TimeSpan.FromSeconds(1)))
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult(Enumerable.Range(0, count).Select(id => $"tenant-{id}")))
+            .AddTenantJob<IServiceProvider>("bill", "0 0 29 2 *", (_, _, _) => Task.CompletedTask);
         WebApplication host = builder.Build();
         host.MapTenure("/").AllowAnonymous();
         await host.StartAsync();
@@ -75,8 +77,6 @@ internal static class FormerTenantLists
         count = Present;
         await WaitForListAsync();
         return host;
-
-        IEnumerable<NamedSchedule> Tenants() => Enumerable.Range(0, count).Select(id => new NamedSchedule($"tenant-{id}", "0 0 29 2 *"));
 
         async Task WaitForListAsync()
         {

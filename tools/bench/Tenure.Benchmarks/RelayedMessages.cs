@@ -24,7 +24,7 @@ internal sealed class RelayedMessages(ShopContext shop, NatsJSContext jetStream)
         await using NatsConnection nats = new(new NatsOpts { Url = broker });
         await using ServiceProvider services = new ServiceCollection().AddLogging()
             .AddDbContext<ShopContext>(options => options.UseNpgsql(database, npgsql => npgsql.EnableRetryOnFailure()))
-            .AddLeaderElection("outbox").UseInMemory().FenceDbContext<ShopContext>().WithStrictFencing().Services.BuildServiceProvider();
+            .AddLeaderElection("outbox").UseInMemory().FenceDbContext<ShopContext>().Services.BuildServiceProvider();
         ShopContext shop = services.GetRequiredService<ShopContext>();
         await shop.Database.EnsureCreatedAsync();
         try

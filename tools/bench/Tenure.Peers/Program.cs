@@ -15,7 +15,7 @@ if (args is ["candidate", var index, var election, var json])
 
 if (args is ["replica", var settings]) return await Replica.RunAsync(JsonSerializer.Deserialize<ReplicaSettings>(settings)!);
 if (args is ["members", var host]) return await MemberHost.RunAsync(JsonSerializer.Deserialize<HostSettings>(host)!);
-if (args is ["crashing", var kind, var job, var cron, var database]) return await CrashingReplica.RunAsync(kind, job, cron, database);
+if (args is ["crashing", var job, var cron, var database]) return await CrashingReplica.RunAsync(job, cron, database);
 if (args is ["node", var library, var own, var ports, var folder])
     return await EmbeddedMember.RunAsync(library, int.Parse(own), [.. ports.Split(',').Select(int.Parse)], folder);
 

@@ -116,7 +116,7 @@ def check(truth):
         if not lease["released"] and lease["until"] < truth["closed"] and not is_planted(lease["holder"], lease["since"], lease["until"]):
             raise Spoiled(f"{lease['holder']} let {lease['name']} expire {lease['until'] - truth['begin']:+.1f} s from the fault")
         is_voluntary = lease["until"] < truth["begin"] or lease["holder"] not in truth["victims"]
-        if lease["released"] and lease["name"] in ("outbox", "report") and lease["until"] < truth["closed"] and is_voluntary:
+        if lease["released"] and lease["name"] == "outbox" and lease["until"] < truth["closed"] and is_voluntary:
             raise Spoiled(f"{lease['holder']} resigned from {lease['name']} {lease['until'] - truth['begin']:+.1f} s from the fault")
     # A pause that is too short for a loss can still make a replica log that it was paused.
     for run in truth["runs"]:

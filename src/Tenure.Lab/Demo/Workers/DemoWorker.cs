@@ -127,14 +127,13 @@ internal sealed class DemoWorker
     private Task RunJobsAsync(CancellationToken cancellationToken)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.AddJobs("demo-jobs")
-            .Configure(Configure)
-            .UseEtcd(etcd =>
+        builder.Services.AddSingleton(this).AddTenure("demo-jobs")
+            .WithoutDatabase(election => election.Configure(Configure).UseEtcd(etcd =>
             {
                 etcd.AttemptTimeout = Elections.AttemptTimeout(_election.Options);
                 foreach (string endpoint in _endpoints) etcd.Endpoints.Add(endpoint);
-            })
-            .Add(Election, "@every 1s", (_, tick, leadership, _) => RunTickAsync(tick, leadership));
+            }))
+            .AddJob<DemoWorker>(Election, "@every 1s", (_, tick, _) => RunTickAsync(tick, Leadership.Current!), job => job.Attempts = 1);
         return builder.Build().RunAsync(cancellationToken);
     }
 

@@ -22,5 +22,6 @@ internal sealed record JobPolicy(MissedTicks Missed, int Attempts, TimeSpan Retr
         Missed = Missed,
         Attempts = Attempts,
         RetryDelay = RetryDelay,
+        KeepErrorMessages = false,
     };
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Tenure.Jobs;
 using Tenure.Simulator.Clocks;
 using Tenure.Simulator.Records;
 

@@ -22,7 +22,7 @@ internal sealed class HealthAudit(Shop shop, IReadOnlyDictionary<string, JobAcco
     /// <summary>Calls the health check in the replica's process, as a probe does.</summary>
     public void Probe(Replica replica) => replica.Tasks.Start(() =>
     {
-        if (!replica.IsServing) return;
+        if (replica is not SetReplica { IsServing: true }) return;
         IReadOnlyList<string> problems = replica.CheckHealth();
         if (problems.Count == 0) _unhealthy.Remove(replica);
         else if (_unhealthy.Add(replica)) shop.World.Narrate($"{replica.Name} reports {string.Join("; ", problems)}");

@@ -2,7 +2,7 @@ using Tenure.Jobs;
 
 namespace Tenure.Simulator.Audits;
 
-/// <summary>A replica with <c>AddJobs</c>: the library's dispatcher, source and health check.</summary>
+/// <summary>A replica with <c>AddTenure</c>: the library's dispatcher, source and health check.</summary>
 internal sealed class SetReplica(Shop shop, Release release, string name) : Replica(shop, release, name, AuditScenario.Set)
 {
     protected override Task ServeAsync(CancellationToken stopping)
@@ -28,7 +28,7 @@ internal sealed class SetReplica(Shop shop, Release release, string name) : Repl
     }
 }
 
-/// <summary>A replica with <c>RunOnSchedule</c>, which campaigns all the time.</summary>
+/// <summary>A replica of <c>tenure run</c>, which campaigns all the time, and has no health check.</summary>
 internal sealed class SingleReplica(Shop shop, Release release, string name)
     : Replica(shop, release, name, release.Jobs.Keys.Single())
 {
@@ -36,7 +36,7 @@ internal sealed class SingleReplica(Shop shop, Release release, string name)
     {
         JobFacts facts = Shop.Jobs[Election.Name];
         ScheduleOptions options = facts.Policy.ToOptions(Release.Jobs[facts.Name].Expression, formerName: null);
-        using SingleJob job = new(Election, options, Time, Logger);
+        SingleJob job = new(Election, options, Time, Logger);
         await job.TakePartAsync(CampaignAsync, stopping);
 
         async Task CampaignAsync()

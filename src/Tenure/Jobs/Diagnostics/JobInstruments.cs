@@ -47,23 +47,12 @@ internal sealed class JobInstruments
     public static string SeriesOf(string job, string? scheduleName) =>
         scheduleName is not null && job.LastIndexOf(':') is > 0 and var colon ? job[..colon] : job;
 
-    private static IEnumerable<Measurement<long>> CountFailedTicks()
-    {
-        IEnumerable<KeyValuePair<string, int>> ofSingleJobs =
-            from report in SingleJobs()
-            where report.State is not null
-            select KeyValuePair.Create(report.Job, report.State!.FailedTicks?.Count ?? 0);
-        IEnumerable<KeyValuePair<string, int>> ofSets =
-            Instruments.Default.Monitors<JobSetMonitor>().SelectMany(set => set.CountFailedTicks());
-        return from count in ofSingleJobs.Concat(ofSets)
-               group count.Value by count.Key into series
-               select new Measurement<long>(series.Max(), TagOf(series.Key));
-    }
+    private static IEnumerable<Measurement<long>> CountFailedTicks() =>
+        from count in Instruments.Default.Monitors<JobSetMonitor>().SelectMany(set => set.CountFailedTicks())
+        group count.Value by count.Key into series
+        select new Measurement<long>(series.Max(), TagOf(series.Key));
 
     private static KeyValuePair<string, object?> TagOf(string job) => new(TenureDiagnostics.ElectionTag, job);
 
-    private static IEnumerable<JobReport> SingleJobs() => Instruments.Default.Monitors<JobMonitor>().Select(monitor => monitor.Report());
-
-    private static IEnumerable<JobReport> Reports() =>
-        SingleJobs().Concat(Instruments.Default.Monitors<JobSetMonitor>().SelectMany(monitor => monitor.Reports()));
+    private static IEnumerable<JobReport> Reports() => Instruments.Default.Monitors<JobSetMonitor>().SelectMany(set => set.Reports());
 }

@@ -6,10 +6,9 @@ namespace Tenure.Jobs;
 /// <param name="Job">The job's name.</param>
 /// <param name="State">The record; null if it does not exist, or was never read.</param>
 /// <param name="AsOf">When the record had this state; null if it was never read.</param>
-/// <param name="Error">Why the last read has failed.</param>
 /// <param name="Now">The time of the report.</param>
 /// <param name="Grace">How late a tick may start.</param>
-internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, string? Error, long Now, long Grace)
+internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, long Now, long Grace)
 {
     public const string Overdue = "job_overdue";
     public const string Failing = "job_failing";
@@ -26,9 +25,6 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
     /// <summary>This replica's configuration, if it has the job.</summary>
     public SchedulePlan? Plan { get; init; }
 
-    /// <inheritdoc cref="JobVerdict.Leader"/>
-    public KnownLeader? Leader { get; init; }
-
     public long? NextTick => State is { IsPaused: false } ? State.Next : null;
 
     /// <summary>Zero if runs have ended and none has succeeded, so that an alert on its age also fires for such a job.</summary>
@@ -36,13 +32,10 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
 
     private RunState? LastEnded => State?.Runs.FirstOrDefault(run => run.Status != RunStatus.Running);
 
-    private JobVerdict Verdict => JobVerdict.Of(State, Now, Grace) with { AsOf = AsOf ?? Now, Leader = Leader };
-
-    public IEnumerable<ElectionProblem> Problems() => Findings().Select(finding => finding.ToProblem());
+    private JobVerdict Verdict => JobVerdict.Of(State, Now, Grace) with { AsOf = AsOf ?? Now };
 
     public IEnumerable<JobFinding> Findings()
     {
-        if (Error is not null) yield return new(JobProblem.Unreadable, $"the job's record cannot be read: {Error}");
         if (State is null) yield break;
 
         JobVerdict verdict = Verdict;
@@ -82,41 +75,4 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
                 + $"tenure schedule {Job} --reset");
         }
     }
-
-    /// <summary>The parts of the health check's description.</summary>
-    public IEnumerable<string> Describe()
-    {
-        if (State is null)
-        {
-            if (Error is null) yield return AsOf is null ? "the job's record has not been read yet" : "no replica has led the job yet";
-            yield break;
-        }
-
-        yield return State.Last is { } last ? $"last run: {Describe(last)}" : "the job has not run yet";
-        if (State.IsPaused) yield return "the job is paused";
-        else if (State.RetryAt is { } retryAt) yield return $"next attempt: {RunText.Instant(retryAt)}";
-        else if (State.Next is { } next) yield return $"next tick: {RunText.Instant(next)}";
-        if (Verdict is { HasRival: true, HasConflict: false }) yield return ConflictText.Of(Plan, State);
-        if (Now - AsOf > Grace) yield return $"as of {RunText.Instant(AsOf!.Value)}";
-    }
-
-    /// <summary>The entries for the health check's data. Their keys never change.</summary>
-    public IEnumerable<(string Key, object? Value)> Data() => State is null ? [] :
-    [
-        ("paused", State.IsPaused),
-        ("lastTick", JobStatus.InstantOf(State.Last?.Tick)),
-        ("lastRun", JobStatus.InstantOf(State.Last?.Started)),
-        ("lastDuration", State.Last is { } timed ? RunText.Duration(timed) : null),
-        ("lastResult", State.Last is { } last ? RunText.Result(last) : null),
-        ("lastSuccess", JobStatus.InstantOf(State.SucceededAt)),
-        ("nextTick", JobStatus.InstantOf(NextTick)),
-        ("nextAttempt", JobStatus.InstantOf(State.RetryAt)),
-        ("asOf", JobStatus.InstantOf(AsOf)),
-    ];
-
-    private string Describe(RunState run) =>
-        $"tick {RunText.Instant(run.Tick)} {(Verdict.IsRunAbandoned ? RunText.Abandoned : RunText.Result(run))}"
-        + (run.Error is { } error ? $" with {error}" : "")
-        + (RunText.Duration(run) is { } took ? FormattableString.Invariant($" after {took.TotalSeconds:0.###} s") : "")
-        + (run.Attempt > 1 ? $" in attempt {run.Attempt}" : "");
 }

@@ -47,7 +47,7 @@ internal sealed class HistoryWriter
     {
         bool hasMessage = KeepsMessages(_options) && ended.Status == RunStatus.Failed
             && thrown is not (null or RunFailedException);
-        if (hasMessage && _options.MessagesHaveStackTraces) output ??= new OutputWriter(_election, Record!, _log);
+        if (hasMessage) output ??= new OutputWriter(_election, Record!, _log);
         output?.Dispose();
         bool hasEntry = hasMessage || IsLong(_options);
         if (!hasEntry && output is null) return;

@@ -22,9 +22,6 @@ internal static partial class OperationLogMessages
     [LoggerMessage(580, LogLevel.Warning, "Job '{Election}': the output of tick {Tick} was not stored: {Reason}")]
     public static partial void OutputNotStored(this ILogger logger, string election, string tick, string reason);
 
-    [LoggerMessage(364, LogLevel.Warning, "Job '{Election}': resigning, because the leadership of '{FirstName}' has ended")]
-    public static partial void FirstElectionLost(this ILogger logger, string election, string firstName);
-
     [LoggerMessage(360, LogLevel.Warning,
         "Job '{Election}': {Conflict}. This is normal while a change is deployed. Otherwise give each job its own name")]
     private static partial void SchedulesDiffer(this ILogger logger, string election, string conflict);

@@ -1,7 +1,7 @@
 namespace Tenure.Jobs;
 
 /// <summary>
-/// Leads a job during one leadership, in the same way for a set, <c>RunOnSchedule</c>, the command line and the simulator:
+/// Leads a job during one leadership, in the same way for a set, the command line and the simulator:
 /// <list type="number">
 /// <item>It waits until no group has the job's name.</item>
 /// <item>It raises the fences.</item>
@@ -22,9 +22,6 @@ internal sealed class JobLeader(
 
     /// <inheritdoc cref="LeaderPolicy.SharedFailures"/>
     public FailureLog? SharedFailures { get; init; }
-
-    /// <summary>Whether the caller is itself the work of a leadership, which reports a failure.</summary>
-    public bool IsNested { get; init; }
 
     /// <summary>Takes all steps. The caller resigns afterwards.</summary>
     public async Task<WorkOutcome> RunAsync(IWorkSite site, Leadership leadership, CancellationToken stopping)
@@ -48,7 +45,7 @@ internal sealed class JobLeader(
         return outcome;
     }
 
-    /// <summary>Enters at the third step, for a caller that takes the first two for all works of its leadership.</summary>
+    /// <summary>Enters at the third step, for a caller that has taken the first, and has no fences.</summary>
     /// <param name="services">The scope of the leadership; null if the work gets no services.</param>
     /// <param name="leadership">The caller resigns afterwards.</param>
     /// <param name="stopping">No tick starts after this.</param>
@@ -73,7 +70,7 @@ internal sealed class JobLeader(
 
     private void Report(WorkOutcome outcome)
     {
-        if (!IsNested && !ReferenceEquals(outcome, _reported)) _policy!.Report(outcome);
+        if (!ReferenceEquals(outcome, _reported)) _policy!.Report(outcome);
         _reported = outcome;
     }
 }

@@ -25,9 +25,6 @@ public sealed class JobSetOptions : IOptionTable
 
     internal int Slots => MaxConcurrentRuns ?? 10;
 
-    /// <summary>Whether the health check stays healthy while a job is failing or overdue.</summary>
-    internal bool ToleratesFailedJobs { get; set; }
-
     string IOptionTable.Title => "a job set";
 
     IReadOnlyList<Setting> IOptionTable.Settings =>

@@ -1,11 +1,11 @@
-namespace Tenure;
+namespace Tenure.Jobs;
 
 /// <summary>The schedule of one job, as a read of its source has found it.</summary>
 /// <param name="Name">The tenant; empty in a job without tenants.</param>
 /// <param name="Expression">See <see cref="ScheduleOptions.Expression"/>.</param>
 /// <param name="TimeZone">The id of a time zone; by default that of the job's options.</param>
-public sealed record NamedSchedule(string Name, string Expression, string? TimeZone = null)
+internal sealed record NamedSchedule(string Name, string Expression, string? TimeZone = null)
 {
     /// <summary>Why the source's own schedule is not in use. This is then the last valid one.</summary>
-    internal string? Rejection { get; init; }
+    public string? Rejection { get; init; }
 }

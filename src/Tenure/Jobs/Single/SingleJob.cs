@@ -3,23 +3,16 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
-/// <summary>One replica of a job that campaigns all the time: that of <c>RunOnSchedule</c> or <c>tenure run</c>.</summary>
-internal sealed class SingleJob : IScheduleOwner, IDisposable
+/// <summary>One replica of a job that campaigns all the time: that of <c>tenure run</c>.</summary>
+internal sealed class SingleJob : IScheduleOwner
 {
     private readonly LeaderElection _election;
-    private readonly ScheduleOptions _options;
-    private readonly TimeProvider _clock;
-    private readonly ILogger _logger;
+    private readonly bool _isEnabled;
     private readonly ILogger _backgroundLog;
-    private readonly JobMonitor _monitor;
     private readonly ConflictWatch _conflicts;
     private readonly PauseKeeper _pause = new();
-    private readonly Moment _given;
-    private readonly bool _runsCommands;
-    private SchedulePlan _plan;
-    private LeaderElection? _first;
 
-    /// <param name="election">The candidate with the job's name.</param>
+    /// <param name="election">The candidate in the job's election.</param>
     /// <param name="options">Valid options.</param>
     /// <param name="clock">The clock of the ticks.</param>
     /// <param name="logger">Receives the job's events.</param>
@@ -28,31 +21,16 @@ internal sealed class SingleJob : IScheduleOwner, IDisposable
     public SingleJob(
         LeaderElection election, ScheduleOptions options, TimeProvider clock, ILogger logger, bool runsCommands = false)
     {
-        _runsCommands = runsCommands;
         _election = election;
-        _options = options;
-        _clock = clock;
-        _logger = logger;
+        _isEnabled = options.Enabled;
         _backgroundLog = new BackgroundLogger(logger, election.Runtime);
-        _given = new Moment(clock);
-        _plan = options.ToPlan(election.Options) with { Election = election.Name, Since = _given.Instant };
-        _monitor = new JobMonitor(election, clock) { Plan = _plan };
-        _conflicts = new ConflictWatch(election, _plan, clock, _backgroundLog);
-        Runner = CreateRunner();
-        election.Health.SetMonitor(options.Enabled ? _monitor : new DisabledMonitor());
+        Moment given = new(clock);
+        SchedulePlan plan = options.ToPlan(election.Options) with { Election = election.Name, Since = given.Instant };
+        _conflicts = new ConflictWatch(election, plan, clock, _backgroundLog);
+        Runner = new(this, election, options, clock, logger, plan) { Given = given, RunsCommands = runsCommands };
     }
 
-    public SchedulePlan Plan => _plan;
-
-    public string? FormerName => _options.FormerName;
-
-    public bool IsEnabled => _options.Enabled;
-
-    /// <summary>The candidate of the election that has the job's record, as far as it is known.</summary>
-    public LeaderElection Candidate => _first ?? _election;
-
-    /// <summary>Runs the ticks under a leadership of <see cref="Candidate"/>.</summary>
-    public ScheduleRunner Runner { get; private set; }
+    public ScheduleRunner Runner { get; }
 
     /// <summary>Whether the runner has returned because its election is only an alias.</summary>
     public bool HasFoundAlias { get; private set; }
@@ -71,23 +49,21 @@ internal sealed class SingleJob : IScheduleOwner, IDisposable
             token => JobAlias.ResolveAsync(election, election.Name, formerName, token), retries, stopping);
     }
 
-    public ScheduledJob OpenControls()
+    /// <summary>Precedes each campaign, so that a replica with a wrong clock leaves the job to the others.</summary>
+    public async Task WaitForClockAsync(CancellationToken stopping)
     {
-        SchedulePlan plan = PlanIn(_options.FormerName ?? _election.Name);
-        return new ScheduledJob(_election, _election.Name, _clock, () => IsEnabled ? plan : null) { IsDeclared = () => true };
-    }
+        if (await _election.Clock.CheckAsync(stopping) is null) return;
 
-    /// <summary>Makes its leaders store <see cref="ScheduleState.HasFixedName"/>. Call it before the campaigns.</summary>
-    public void ForbidRename()
-    {
-        _plan = _plan with { HasFixedName = true };
-        Runner = CreateRunner();
+        // The campaign reports an outage. But if only the clock cannot be read, each leadership ends at once.
+        bool needsPause = !_election.Clock.IsWrong && _election.Health.LastToken is not null;
+        if (needsPause) await _election.Runtime.DelayAsync(_election.Options.RetryDelay, stopping);
+        await _election.Clock.WaitWhileWrongAsync(stopping);
     }
 
     /// <summary>Runs the campaigns, unless the job is disabled. It ends only with an exception.</summary>
     public async Task TakePartAsync(Func<Task> campaigns, CancellationToken stopping)
     {
-        if (!IsEnabled)
+        if (!_isEnabled)
         {
             _backgroundLog.JobDisabled(_election.Name);
             await _election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stopping);
@@ -107,48 +83,13 @@ internal sealed class SingleJob : IScheduleOwner, IDisposable
         }
     }
 
-    /// <summary>Updates <see cref="Candidate"/>. A job that was never renamed needs no request.</summary>
-    public async Task FollowRenameAsync(CancellationToken stopping)
-    {
-        // With the known election as the former name, a pointer that the store has lost is written again.
-        string? formerName = _first?.Name ?? _options.FormerName;
-        if (formerName is null && !HasFoundAlias) return;
-        string found = await FindElectionAsync(_election, formerName, stopping);
-        HasFoundAlias = false;
-        if (found == Candidate.Name) return;
-
-        _first?.Dispose();
-        _first = found == _election.Name ? null : _election.OpenJob(found);
-        Candidate.Journal.Tags = _election.Journal.Tags;
-        Runner = CreateRunner();
-        _backgroundLog.JobRenamed(_election.Name, found);
-    }
-
-    public void Dispose() => _first?.Dispose();
-
-    private SchedulePlan PlanIn(string election) =>
-        election == _election.Name ? _plan : _plan with { Election = election, Name = _election.Name };
-
-    private ScheduleRunner CreateRunner() => new(this, Candidate, _options, _clock, _logger, PlanIn(Candidate.Name))
-    {
-        Given = _given,
-        Health = _election.Health,
-        RunsCommands = _runsCommands,
-    };
-
     void IScheduleOwner.OnLeaseLost() => _pause.Check(Runner);
 
     void IScheduleOwner.OnObserved(ScheduleState? state, Leadership leadership)
     {
         HasFoundAlias = state?.AliasOf is not null;
-        if (HasFoundAlias) return;
-        _monitor.Observed(state);
-        if (state is { IsPaused: true }) _pause.Check(Runner);
-        if (state is not null) _conflicts.Observed(state);
-    }
-
-    private sealed class DisabledMonitor : IWorkloadMonitor
-    {
-        public WorkloadStatus GetStatus() => new([]) { Role = "the job is disabled on this replica" };
+        if (HasFoundAlias || state is null) return;
+        if (state.IsPaused) _pause.Check(Runner);
+        _conflicts.Observed(state);
     }
 }

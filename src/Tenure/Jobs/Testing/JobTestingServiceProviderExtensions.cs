@@ -29,12 +29,10 @@ public static class JobTestingServiceProviderExtensions
         ArgumentNullException.ThrowIfNull(advanceClock);
         TimeProvider clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
         IReadOnlyList<Registration> all = Registry.Of(services).Registrations;
-        SingleJob[] singles = [.. all.Where(JobWork.IsIn).Select(job => services.GetRequiredKeyedService<SingleJob>(job.Name))];
         HostedJobSet[] sets =
             [.. all.Where(set => set.Workload is JobSetWorkload).Select(set => services.GetRequiredKeyedService<HostedJobSet>(set.Name))];
-        LeaderElection[] elections = [.. singles.Select(job => job.Candidate), .. sets.Select(set => set.Dispatcher.Set)];
-        if (elections.Length == 0) throw new InvalidOperationException("This host has no job. Add one with AddJobs or RunOnSchedule.");
-        if (elections.Any(election => election.Runtime.Time == clock))
+        if (sets is []) throw new InvalidOperationException("This host has no job. Add one with AddTenure and AddJob.");
+        if (sets.Any(set => set.Dispatcher.Set.Runtime.Time == clock))
         {
             throw new InvalidOperationException(
                 "The leases follow the fake clock, so each step would end the leadership. Call UseInMemoryElections() without a clock.");
@@ -44,7 +42,7 @@ public static class JobTestingServiceProviderExtensions
         for (DateTimeOffset end = clock.GetUtcNow() + duration; ;)
         {
             DateTimeOffset next = end;
-            foreach (JobUnderTest job in JobUnderTest.All(singles, sets))
+            foreach (JobUnderTest job in sets.SelectMany(set => JobUnderTest.In(set.Dispatcher)))
             {
                 if (await job.WaitUntilIdleAsync(clock, cancellationToken) is { } due && due < next) next = due;
             }

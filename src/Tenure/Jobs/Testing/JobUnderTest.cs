@@ -3,35 +3,26 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>A job for whose runs a test waits. Its record decides, because another host may run it.</summary>
-/// <param name="Owner">Any election at the job's service.</param>
+/// <param name="Set">Runs it in this host.</param>
 /// <param name="Name">The job's name in this host.</param>
 /// <param name="FormerName">Its name before, if the host knows one.</param>
 /// <param name="Plan">This host's plan.</param>
-/// <param name="Set">Null for a job of <c>RunOnSchedule</c>.</param>
-internal sealed record JobUnderTest(LeaderElection Owner, string Name, string? FormerName, SchedulePlan Plan, JobDispatcher? Set)
+internal sealed record JobUnderTest(JobDispatcher Set, string Name, string? FormerName, SchedulePlan Plan)
 {
     /// <summary>The real time that one run may take.</summary>
     private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(1);
 
-    private TrackedJob? InSet => Set?.Find(Name);
+    private TrackedJob? InSet => Set.Find(Name);
 
-    public static IEnumerable<JobUnderTest> All(SingleJob[] singles, HostedJobSet[] sets)
-    {
-        foreach (SingleJob job in singles.Where(job => job.IsEnabled))
-            yield return new(job.Candidate, job.Plan.Election, job.FormerName, job.Plan, Set: null);
-        foreach (JobDispatcher set in sets.Select(set => set.Dispatcher))
-        {
-            foreach (TrackedJob job in set.GetJobs())
-            {
-                if (job.Definition is { Plan: { } plan } definition) yield return new(set.Set, job.Name, definition.FormerName, plan, set);
-            }
-        }
-    }
+    public static IEnumerable<JobUnderTest> In(JobDispatcher set) =>
+        from job in set.GetJobs()
+        where job.Definition.Plan is not null
+        select new JobUnderTest(set, job.Name, job.Definition.FormerName, job.Definition.Plan!);
 
     /// <summary>Returns the instant of the job's next start; null if none is planned.</summary>
     public async Task<DateTimeOffset?> WaitUntilIdleAsync(TimeProvider clock, CancellationToken cancellationToken)
     {
-        using JobHandle job = await JobAlias.OpenAsync(Owner, Name, FormerName, cancellationToken);
+        using JobHandle job = await JobAlias.OpenAsync(Set.Set, Name, FormerName, cancellationToken);
         ScheduleDocument record = new(job.Election);
         while (true)
         {

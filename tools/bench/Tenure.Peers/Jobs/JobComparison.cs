@@ -216,19 +216,15 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
     {
         const string Losses = "SELECT sum(token - 1) + count(*) FILTER (WHERE expires < now()) FROM tenure_election";
         List<string[]> rows = [];
-        foreach ((string kind, string cron) in new[] { ("elections", ""), ("jobs", InHalfAYear) })
-        {
-            using ReplicaGroup group = new(server, new Scheduler(Library.RunOnSchedule, IsTuned: false), cancellationToken);
-            await group.StartAsync(replicas: 1, new Workload(count, cron));
-            string startup = SecondsSinceStart(group);
-            await MeasureAsync(group, kind, startup);
-            await group.AddStandbyAsync(count);
-            await MeasureAsync(group, $"{kind}, with a standby", startup);
-        }
-
+        using ReplicaGroup group = new(server, new Scheduler(Library.Elections, IsTuned: false), cancellationToken);
+        await group.StartAsync(replicas: 1, new Workload(count, ""));
+        string startup = SecondsSinceStart(group);
+        await MeasureAsync("elections");
+        await group.AddStandbyAsync(count);
+        await MeasureAsync("elections, with a standby");
         return Table($"One idle host, over {IdleTime.TotalSeconds} s:", ["kind", "count", "startup, s", .. IdleColumns, "lost"], [.. rows]);
 
-        async Task MeasureAsync(ReplicaGroup group, string label, string startup)
+        async Task MeasureAsync(string label)
         {
             await DelayUntilAsync(Soon);
             string[] idle = await MeasureIdleAsync(group);

@@ -48,22 +48,22 @@ internal sealed class MeasuredJob(string connectionString, bool isMySql, bool ha
     /// <param name="job">The job's name.</param>
     /// <param name="tick">The planned instant.</param>
     /// <param name="transact">Calls its argument in a transaction, and commits.</param>
-    public async Task RunAsync(string job, DateTimeOffset tick, Func<Func<DbTransaction, Task>, Task> transact)
+    public async Task RunAsync(string job, DateTimeOffset tick, Func<Func<DbConnection, DbTransaction?, Task>, Task> transact)
     {
         (Signal Signal, FaultPoint Point)? fault = await StartAsync(tick, DateTimeOffset.UtcNow);
         await ReachAsync(FaultPoint.BeforeTransaction);
-        await transact(async transaction =>
+        await transact(async (connection, transaction) =>
         {
-            await InsertAsync(transaction, half: 1);
+            await InsertAsync(connection, transaction, half: 1);
             await ReachAsync(FaultPoint.InTransaction);
-            await InsertAsync(transaction, half: 2);
+            await InsertAsync(connection, transaction, half: 2);
         });
         await ReachAsync(FaultPoint.AfterCommit);
 
-        async Task InsertAsync(DbTransaction transaction, int half)
+        async Task InsertAsync(DbConnection connection, DbTransaction? transaction, int half)
         {
             const string Text = "INSERT INTO effects (tick, job, half) VALUES ($1, $2, $3)";
-            await using DbCommand insert = transaction.Connection!.CreateCommand().With(Text, tick.ToUniversalTime(), job, half);
+            await using DbCommand insert = connection.CreateCommand().With(Text, tick.ToUniversalTime(), job, half);
             insert.Transaction = transaction;
             await insert.ExecuteNonQueryAsync();
         }
@@ -84,7 +84,7 @@ internal sealed class MeasuredJob(string connectionString, bool isMySql, bool ha
     {
         await using DbConnection connection = await Database.OpenConnectionAsync();
         await using DbTransaction transaction = await connection.BeginTransactionAsync();
-        await write(transaction);
+        await write(connection, transaction);
         await transaction.CommitAsync();
     });
 

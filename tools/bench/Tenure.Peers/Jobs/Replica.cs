@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Hangfire;
 using Hangfire.PostgreSql;
 using Hangfire.PostgreSql.Factories;
@@ -23,7 +24,7 @@ internal static class Replica
         _job = new MeasuredJob(settings.ConnectionString, settings.IsMySql, settings.Workload.HasFaults);
         Controls controls = settings.Scheduler.Library switch
         {
-            Library.Tenure or Library.RunOnSchedule => await StartTenureAsync(settings),
+            Library.Tenure or Library.Elections => await StartTenureAsync(settings),
             Library.Quartz => await StartQuartzAsync(settings),
             _ => StartHangfire(settings),
         };
@@ -42,8 +43,8 @@ internal static class Replica
     private static async Task<Controls> StartTenureAsync(ReplicaSettings settings)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        if (settings.Scheduler.Library == Library.Tenure) await AddSetAsync(builder.Services, settings);
-        else await AddElectionsAsync(builder.Services, settings);
+        if (settings.Scheduler.Library == Library.Tenure) AddJobs(builder.Services, settings);
+        else AddElections(builder.Services, settings);
         IHost host = builder.Build();
         await host.StartAsync();
         return new Controls(
@@ -51,51 +52,55 @@ internal static class Replica
             () => host.Services.GetRequiredService<JobSet>().GetJob(Workload.Probe).PauseAsync());
     }
 
-    private static async Task AddSetAsync(IServiceCollection services, ReplicaSettings settings)
+    private static void AddJobs(IServiceCollection services, ReplicaSettings settings)
     {
-        LeaderElectionBuilder jobs = services.AddJobs(
-            "shop", set => set.MaxConcurrentRuns = settings.Workload.Workers ?? set.MaxConcurrentRuns);
-        await ConnectAsync(jobs.ConfigureDefaults(Configure), settings, hasFence: !settings.Scheduler.IsUnfenced);
-        List<NamedSchedule> tenants = [];
+        TenureBuilder shop = services.AddSingleton(_job.Database).AddScoped<Effect>().AddTenure("shop").Configure(options =>
+        {
+            options.ConfigureJobSet(set => set.MaxConcurrentRuns = settings.Workload.Workers);
+            options.ConfigureJobDefaults(job => job.Attempts = 5);
+        });
+        if (settings.Scheduler.IsUnfenced) shop.WithoutDatabase(election => Connect(election, settings));
+        else shop.ConfigureElections(election => Connect(election, settings)).AddFilter(MeasureAsync);
+
+        Dictionary<string, Schedule> tenants = [];
         foreach ((string name, string cron) in settings.Workload.Jobs())
         {
-            if (settings.Scheduler.HasSource && name != Workload.Probe) tenants.Add(new(name, cron));
-            else if (!settings.Scheduler.IsUnfenced) jobs.Add(name, cron, RunOnceAsync);
-            else jobs.Add(name, cron, (_, tick, _, _) => _job.RunUnfencedAsync(name, tick.Time));
+            if (settings.Scheduler.HasSource && name != Workload.Probe) tenants.Add(name, new(cron));
+            else if (!settings.Scheduler.IsUnfenced) shop.AddAtomicJob<Effect>(name, cron, WriteAsync, Latest);
+            else shop.AddJob<IServiceProvider>(name, cron, (_, tick, _) => _job.RunUnfencedAsync(name, tick.Time));
         }
 
-        if (tenants.Count > 0) jobs.AddForEach("tenant", (_, _) => Task.FromResult(tenants.AsEnumerable()), RunOnceAsync);
-    }
+        if (tenants.Count == 0) return;
+        shop.UseTenants<IServiceProvider>((_, _) => Task.FromResult(tenants.Keys.AsEnumerable()))
+            .AddAtomicTenantJob<Effect>("tenant", Schedule.Never, (effect, _, token) => WriteAsync(effect, token), Latest)
+            .UseTenantSchedules<IServiceProvider>("tenant", (_, _) => Task.FromResult(tenants));
 
-    private static async Task AddElectionsAsync(IServiceCollection services, ReplicaSettings settings)
-    {
-        foreach ((string name, string cron) in settings.Workload.Jobs())
+        // The peers do not catch up either.
+        static void Latest(ScheduleOptions job) => job.Missed = MissedTicks.Latest;
+
+        // It ignores the token, which would cancel a paused leader's write before the database can refuse it.
+        static Task WriteAsync(Effect effect, CancellationToken _) => effect.WriteAsync();
+
+        // Some faults come before the job's transaction, or after its commit.
+        static Task MeasureAsync(RunFilterContext run, RunFilterDelegate next) => _job.RunAsync(run.Tick!.Job, run.Tick.Time, write =>
         {
-            LeaderElectionBuilder election = services.AddLeaderElection(name);
-            await ConnectAsync(election, settings, hasFence: settings.Workload.Count == 1);
-            if (cron.Length == 0) election.RunWhileLeader((_, _, lost) => Task.Delay(Timeout.Infinite, lost));
-            else election.RunOnSchedule(cron, RunOnceAsync, Configure);
-        }
+            run.Services.GetRequiredService<Effect>().Write = write;
+            return next(run);
+        });
     }
 
-    private static async Task ConnectAsync(LeaderElectionBuilder election, ReplicaSettings settings, bool hasFence)
+    private static void AddElections(IServiceCollection services, ReplicaSettings settings)
+    {
+        foreach ((string name, _) in settings.Workload.Jobs())
+            Connect(services.AddLeaderElection(name).RunWhileLeader((_, _) => Task.CompletedTask), settings);
+    }
+
+    private static void Connect(LeaderElectionBuilder election, ReplicaSettings settings)
     {
         if (settings.IsMySql) election.UseSql(_job.Database);
         else election.UsePostgres(settings.ConnectionString);
         if (settings.Scheduler.IsTuned) election.Configure(options => options.LeaseDuration = 2 * Second);
-        if (!hasFence) return;
-        election.WithSqlFence(_ => _job.Database);
-        if (!settings.IsFirst) return;
-        await using var connection = await _job.Database.OpenConnectionAsync();
-        await new SqlFence(election.Name).ProvisionAsync(connection);
     }
-
-    private static void Configure(ScheduleOptions job) => job.Attempts = 5;
-
-    /// <summary>It ignores the token, which would cancel a paused leader's write before the database can refuse it.</summary>
-    private static Task RunOnceAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
-        _job.RunAsync(leadership.Token.Scope, tick.Time, write => services.GetRequiredService<SqlFence>()
-            .ExecuteOnceAsync(_job.Database, leadership.Token, tick, (_, transaction, _) => write(transaction), default));
 
     private static async Task<Controls> StartQuartzAsync(ReplicaSettings settings)
     {
@@ -166,5 +171,16 @@ internal static class Replica
             await _job.RunUnfencedAsync(context.JobDetail.Key.Name, context.Recovering
                 ? DateTimeOffset.Parse(context.MergedJobDataMap.GetString(SchedulerConstants.FailedJobOriginalTriggerScheduledFireTime)!)
                 : context.ScheduledFireTimeUtc!.Value);
+    }
+
+    private sealed class Effect(DbConnection connection)
+    {
+        public Func<DbConnection, DbTransaction?, Task> Write { get; set; } = null!;
+
+        public async Task WriteAsync()
+        {
+            await connection.OpenAsync();
+            await Write(connection, null);
+        }
     }
 }

@@ -2,32 +2,30 @@ namespace Tenure.Peers.Jobs;
 
 internal enum Library
 {
-    /// <summary>A job set.</summary>
     Tenure,
     Quartz,
 
-    /// <summary>Tenure with an election for each job, which is held all the time.</summary>
-    RunOnSchedule,
+    /// <summary>Tenure with elections instead of jobs, which are held all the time.</summary>
+    Elections,
     Hangfire,
 }
 
 /// <summary>One row of a table: a library with its default timeouts, or with short ones.</summary>
 internal sealed record Scheduler(Library Library, bool IsTuned)
 {
-    /// <summary>Whether a set gets its jobs from <c>AddForEach</c>, and not from <c>Add</c>.</summary>
+    /// <summary>Whether the jobs are the tenants of one job, each with its own schedule.</summary>
     public bool HasSource { get; init; }
 
-    /// <summary>Whether a set runs the peers' job, which has a plain transaction.</summary>
+    /// <summary>Whether Tenure runs the peers' job, which has a plain transaction.</summary>
     public bool IsUnfenced { get; init; }
 
-    public bool IsTenure => Library is Library.Tenure or Library.RunOnSchedule;
+    public bool IsTenure => Library is Library.Tenure or Library.Elections;
 
     private string Name => Library switch
     {
-        _ when HasSource => "Tenure's `AddForEach`",
+        _ when HasSource => "Tenure with tenants",
         _ when IsUnfenced => "Tenure without a fence",
         Library.Quartz => "Quartz.NET",
-        Library.RunOnSchedule => "Tenure's `RunOnSchedule`",
         _ => $"{Library}",
     };
 
@@ -61,5 +59,5 @@ internal sealed record Workload(int Count, params string[] Crons)
 }
 
 /// <summary>What a replica is started with.</summary>
-/// <param name="IsFirst">Whether it must create the fence, or store a peer's jobs.</param>
+/// <param name="IsFirst">Whether it must store a peer's jobs.</param>
 internal sealed record ReplicaSettings(Scheduler Scheduler, string ConnectionString, bool IsMySql, Workload Workload, bool IsFirst);

@@ -15,22 +15,17 @@ internal static class EarlyCrashComparison
     public static async Task RunAsync(Servers servers, int trials, CancellationToken cancellationToken)
     {
         string postgres = await servers.StartPostgresAsync(cancellationToken);
-        Dictionary<string, List<double>> rows = new() { [CrashingReplica.Set] = [], [CrashingReplica.Single] = [] };
-        for (int trial = 0; trial < trials; trial++)
-        {
-            foreach ((string kind, List<double> times) in rows) times.Add(await MeasureAsync(kind, postgres, cancellationToken));
-        }
-
-        Console.WriteLine(Markdown.Table(
-            $"Seconds from SIGKILL in a tick's first line until its next attempt, in {trials} trials.",
-            ["job", "min / median / max"],
-            rows.Select(row => (string[])[row.Key, Markdown.MinMedianMax(row.Value, "0.00")])));
+        List<double> times = [];
+        for (int trial = 0; trial < trials; trial++) times.Add(await MeasureAsync(postgres, cancellationToken));
+        Console.WriteLine(
+            $"Seconds from SIGKILL in a tick's first line until its next attempt, in {trials} trials: "
+            + Markdown.MinMedianMax(times, "0.00"));
     }
 
-    private static async Task<double> MeasureAsync(string kind, string postgres, CancellationToken cancellationToken)
+    private static async Task<double> MeasureAsync(string postgres, CancellationToken cancellationToken)
     {
         string cron = $"{(DateTimeOffset.UtcNow + UntilTick).Second} * * * * *";
-        string[] arguments = [typeof(CrashingReplica).Assembly.Location, "crashing", kind, $"{Guid.NewGuid():N}", cron, postgres];
+        string[] arguments = [typeof(CrashingReplica).Assembly.Location, "crashing", $"{Guid.NewGuid():N}", cron, postgres];
         Process[] replicas = [.. Enumerable.Range(0, Replicas).Select(_ => Processes.Start("dotnet", arguments))];
         try
         {

@@ -116,6 +116,6 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
     {
         long now = dispatcher.Now;
         bool isCurrent = job.Visit?.Candidate?.Health.Leadership is not null;
-        return new JobReport(job.Name, job.State, isCurrent ? now : job.AsOf, Error: null, now, Grace) { Plan = job.Known.Rules?.Plan };
+        return new JobReport(job.Name, job.State, isCurrent ? now : job.AsOf, now, Grace) { Plan = job.Known.Rules?.Plan };
     }
 }

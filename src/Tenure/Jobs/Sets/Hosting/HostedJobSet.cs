@@ -14,7 +14,7 @@ internal sealed class HostedJobSet
     {
         _hosted = hosted;
         JobSetOptions options = hosted.Services.OptionsOf<JobSetOptions>(hosted.Name);
-        Dispatcher = new JobDispatcher(hosted.Election, hosted, options, JobWork.ClockOf(hosted.Services, hosted.Name))
+        Dispatcher = new JobDispatcher(hosted.Election, hosted, options, hosted.Clock)
         {
             SetsOfHost = Registry.Of(hosted.Services).Registrations.Count(each => each.Workload is JobSetWorkload),
         };
@@ -35,7 +35,7 @@ internal sealed class HostedJobSet
         }
 
         Dispatcher.Update(definitions, dropped: []);
-        Monitor = new JobSetMonitor(Dispatcher, options.ToleratesFailedJobs);
+        Monitor = new JobSetMonitor(Dispatcher, toleratesFailedJobs: !workload.FailedJobsDegradeHealth);
         hosted.Election.Health.SetMonitor(Monitor);
 
         Task<IEnumerable<NamedSchedule>> ReadAsync(JobDefinition job, CancellationToken abandoned) =>

@@ -1,12 +1,9 @@
 using Tenure.Protocols.Schedules;
 
-namespace Tenure.Jobs;
+namespace Tenure.Repair;
 
-/// <summary>
-/// The first requests for the record of <c>RunOnSchedule</c>: see <see cref="AccessCheck"/>. Without them, a standby would find
-/// out only after the last replica with the permission has stopped.
-/// </summary>
-internal static class SingleJobAccess
+/// <summary>Finds out whether this login may change a job's record, before a repair has changed anything else.</summary>
+internal static class RecordAccess
 {
     /// <exception cref="LeaderElectionException">A request has failed, but not because the record is damaged.</exception>
     public static async Task RequestAsync(LeaderElection election, CancellationToken cancellationToken)
