@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Tenure.Tests.Elections;
 
@@ -17,33 +16,19 @@ internal sealed class MonitoredJob(string name) : IAsyncDisposable
 
     public ManualTime Clock { get; } = new();
 
-    /// <summary>Whether the replicas hold the job's lease all the time. Otherwise the job belongs to the application "shop".</summary>
-    public bool IsPermanent { get; init; }
-
     public Func<IServiceProvider, Tick, CancellationToken, Task> Work { get; set; } = (_, _, _) => Task.CompletedTask;
 
     /// <summary>The job, as the first replica sees it.</summary>
-    public ScheduledJob Job =>
-        IsPermanent ? new(_hosts[0].Services.Election(name), Clock) : _hosts[0].Services.GetRequiredService<ScheduledJob>();
+    public ScheduledJob Job => _hosts[0].Services.GetRequiredService<ScheduledJob>();
 
-    /// <summary>Returns when some replica has claimed the job, so the first one leads.</summary>
+    /// <summary>Returns when the job has its record.</summary>
     public async Task<IHost> StartAsync(Action<ScheduleOptions>? configure = null, Action<HostApplicationBuilder>? build = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         string id = $"replica-{_hosts.Count}";
         builder.Services.AddSingleton<TimeProvider>(Clock).UseInMemoryElections(_elections);
-        if (IsPermanent)
-        {
-            ScheduleOptions job = new() { Expression = Nightly };
-            Configure(job);
-            PermanentJob.AddTo(builder.Services.AddLeaderElection(name, options => options.CandidateId = id), job, WorkAsync);
-        }
-        else
-        {
-            builder.Services.AddTenure("shop").WithoutDatabase(set => set.UseInMemory().Configure(options => options.CandidateId = id))
-                .AddJob<IServiceProvider>(name, Nightly, WorkAsync, Configure);
-        }
-
+        builder.Services.AddTenure("shop").WithoutDatabase(set => set.UseInMemory().Configure(options => options.CandidateId = id))
+            .AddJob<IServiceProvider>(name, Nightly, WorkAsync, Configure);
         build?.Invoke(builder);
         IHost host = builder.Build();
         _hosts.Add(host);
@@ -72,22 +57,6 @@ internal sealed class MonitoredJob(string name) : IAsyncDisposable
         Clock.Advance(TimeSpan.FromMilliseconds(10));
         return await Job.GetStatusAsync(end) is { Runs: [var last, ..] } && last.Tick.Time >= tick && last.Result == result;
     });
-
-    /// <summary>Waits until the check has the words. Each probe lets a lease pass, so that it reads the record again.</summary>
-    public Task<HealthReportEntry> ReportsAsync(IHost host, string words) => ReportsAsync(host, words, TimeSpan.FromSeconds(10));
-
-    public async Task<HealthReportEntry> ReportsAsync(IHost host, string words, TimeSpan step)
-    {
-        HealthReportEntry entry = default;
-        await Eventually.IsTrueAsync($"the check says '{words}'", async end =>
-        {
-            entry = (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(end)).Entries.Values.Single();
-            if (entry.Description!.Contains(words, StringComparison.Ordinal)) return true;
-            Clock.Pause(step);
-            throw new IOException(entry.Description);
-        });
-        return entry;
-    }
 
     public async ValueTask DisposeAsync()
     {

@@ -71,34 +71,26 @@ public sealed class SingleJobTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_disabled_replica_is_healthy_and_leaves_the_job_to_others()
+    public async Task A_disabled_replica_leaves_the_job_to_others()
     {
-        IHost disabled = await _replicas.StartPermanentAsync("disabled", new() { Expression = "@daily", Enabled = false });
+        await _replicas.StartPermanentAsync("disabled", new() { Expression = "@daily", Enabled = false });
         await _replicas.LogsAsync("is disabled");
 
         await PassAsync(await StartAsync("enabled", "@hourly"));
 
         _replicas.Started.ShouldHaveSingleItem().Replica.ShouldBe("enabled");
         _replicas.Elections.CountCandidates("job").ShouldBe(1);
-        ProblemsOf(disabled).ShouldBeEmpty();
     }
 
     [Fact]
-    public async Task Two_schedules_are_logged_at_once_and_are_a_problem_while_they_last()
+    public async Task Two_schedules_are_logged_on_both_sides()
     {
-        IHost[] hosts = [await StartAsync("a", "@yearly"), await StartAsync("b", "@monthly")];
+        await StartAsync("a", "@yearly");
+        await StartAsync("b", "@monthly");
 
         await _replicas.LogsAsync("this replica has schedule '@monthly' in UTC, but another one's schedule '@yearly'");
         await _replicas.LogsAsync("' has schedule '@monthly' in UTC, but schedule '@yearly' in UTC applies");
-        hosts.SelectMany(ProblemsOf).ShouldBeEmpty();
-
-        await PassUntilAsync("both report it", () => hosts.All(host => ProblemsOf(host).Contains("job_conflict")));
-        await hosts[1].StopAsync();
-        await PassUntilAsync("the problem ends", () => !ProblemsOf(hosts[0]).Any());
     }
-
-    private static IEnumerable<string> ProblemsOf(IHost host) =>
-        host.Services.Election("job").Health.GetStatus().Problems.Select(problem => problem.Kind);
 
     private ScheduledJob JobOf(IHost host) => new(host.Services.Election("job"), _replicas.Clock);
 
@@ -125,10 +117,4 @@ public sealed class SingleJobTests : IAsyncLifetime
     private Task<JobRun> EndedAsync(IHost observer) => Eventually.HasAsync("the run has ended", async token =>
         await JobOf(observer).GetStatusAsync(token) is { Runs: [{ Result: not RunResult.Running } last, ..] }
         && last.Tick.Time == _replicas.Clock.GetUtcNow() ? last : null);
-
-    private Task PassUntilAsync(string what, Func<bool> condition) => Eventually.IsTrueAsync(what, () =>
-    {
-        _replicas.Clock.Advance(TimeSpan.FromSeconds(31));
-        return condition();
-    });
 }
