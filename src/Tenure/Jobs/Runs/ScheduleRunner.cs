@@ -31,6 +31,9 @@ internal sealed class ScheduleRunner
     private readonly ScheduleJournal _journal;
     private readonly HistoryWriter? _history;
 
+    /// <summary>The token of work that ignores its cancellation. Nothing else may run under it, even after a restore.</summary>
+    private long? _hungToken;
+
     /// <param name="owner">Follows the steps.</param>
     /// <param name="election">The job's candidate.</param>
     /// <param name="options">Valid options.</param>
@@ -114,6 +117,7 @@ internal sealed class ScheduleRunner
                     if (result.Outcome is WorkOutcome.Refused) refusal = result.Outcome.Thrown;
                     // Only under a new token do the fences refuse the writes of work that still runs.
                     if (isHung) leadership.HandOver();
+                    if (isHung) _hungToken = leadership.Token.Number;
                     if (refusal is not null || isHung) await _election.Runtime.CancelAsync(stop);
                     break;
                 case ScheduleStep.Wait(var until):
@@ -305,7 +309,7 @@ internal sealed class ScheduleRunner
 
     private LeadershipPhase PhaseOf(Leadership leadership, CancellationToken stop)
     {
-        if (leadership.Remaining == TimeSpan.Zero) return LeadershipPhase.Lost;
+        if (leadership.Remaining == TimeSpan.Zero || leadership.Token.Number == _hungToken) return LeadershipPhase.Lost;
         bool isStopping = stop.IsCancellationRequested || _owner.Yielding.IsCancellationRequested;
         return isStopping ? LeadershipPhase.Stopping : LeadershipPhase.Leading;
     }
