@@ -113,7 +113,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         }
     }
 
-    /// <summary>Returns the fence's contexts that have guards. <c>FenceDatabase</c> gives it several.</summary>
+    /// <summary>Returns the fence's contexts that have guards.</summary>
     private static IEnumerable<Type> GuardedContexts(IServiceProvider scope, SqlFence fence)
     {
         FencedContexts all = scope.GetRequiredService<FencedContexts>();

@@ -14,23 +14,16 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
     /// context type is not affected elsewhere, for example in requests. The host checks at startup that the fence exists,
     /// and raises it before the work starts. In a group, the work of each partition writes with that partition's token.
     /// </summary>
+    /// <remarks>
+    /// It also fences every other context of the host whose connection string names the same server and database, unless that one
+    /// has a call of its own. If the context needs a tenant, it fences all others that need one.
+    /// </remarks>
     /// <typeparam name="TContext">A context that is registered with <c>AddDbContext</c>, <c>AddDbContextPool</c> or one of
     /// the factory methods, before or after this call.</typeparam>
     /// <param name="builder">The election.</param>
     /// <param name="options">The fence's table and timeout.</param>
     /// <exception cref="ArgumentException">The table's name is not valid, or the election fences this type already.</exception>
     public static LeaderElectionBuilder FenceDbContext<TContext>(this LeaderElectionBuilder builder, SqlFenceOptions? options = null)
-        where TContext : DbContext => Fence<TContext>(builder, options, coversDatabase: false);
-
-    /// <summary>
-    /// Fences a context as <see cref="FenceDbContext"/> does, and also every other context of the host whose connection
-    /// string names the same server and database. If the context needs a tenant, it fences all others that need one.
-    /// </summary>
-    /// <inheritdoc cref="FenceDbContext"/>
-    public static LeaderElectionBuilder FenceDatabase<TContext>(this LeaderElectionBuilder builder, SqlFenceOptions? options = null)
-        where TContext : DbContext => Fence<TContext>(builder, options, coversDatabase: true);
-
-    private static LeaderElectionBuilder Fence<TContext>(LeaderElectionBuilder builder, SqlFenceOptions? options, bool coversDatabase)
         where TContext : DbContext
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -38,24 +31,22 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
         if (services.Any(service => !service.IsKeyedService && service.ImplementationInstance is FenceRegistration earlier
             && earlier.Election == builder.Name && earlier.Context == typeof(TContext)))
             throw new ArgumentException(
-                $"The election '{builder.Name}' fences {typeof(TContext).DisplayName()} already: call FenceDbContext once, "
-                + "or FenceDatabase in its place.",
+                $"The election '{builder.Name}' fences {typeof(TContext).DisplayName()} already: call FenceDbContext once.",
                 nameof(builder));
 
         SqlFence ofElection = new(builder.Name, options);
         Lazy<SqlFence> fence = new(() => builder.IsGroup ? SqlFence.ForGroup(builder.Name, options) : ofElection);
         services.AddSingleton(_ => fence.Value.Dumps);
-        builder.FenceContexts<TContext>(_ => fence.Value, coversDatabase);
+        builder.FenceContexts<TContext>(_ => fence.Value);
         return builder.WithFence(host => CreateFence<TContext>(host, fence.Value, options));
     }
 
     /// <summary>Ties the contexts in the election's works to its fence.</summary>
-    internal static void FenceContexts<TContext>(
-        this LeaderElectionBuilder builder, Func<IServiceProvider, SqlFence> fence, bool coversDatabase)
+    internal static void FenceContexts<TContext>(this LeaderElectionBuilder builder, Func<IServiceProvider, SqlFence> fence)
         where TContext : DbContext
     {
         IServiceCollection services = builder.Services;
-        services.AddSingleton(new FenceRegistration(builder.Name, typeof(TContext), fence, coversDatabase));
+        services.AddSingleton(new FenceRegistration(builder.Name, typeof(TContext), fence));
         services.TryAddSingleton(host => new FencedContexts(host, ContextDataSource.TypesIn(services)));
         // Tests replace a context's database by removing its configurations. They do not remove an open generic one.
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(FenceConfiguration<>)));

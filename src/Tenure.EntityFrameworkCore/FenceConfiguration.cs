@@ -4,7 +4,7 @@ using Tenure.Application;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Adds the interceptors to the options of each context of the host.</summary>
+/// <summary>Adds the interceptors to the options of each context of the host. Its database is not known yet when they are built.</summary>
 internal sealed class FenceConfiguration<TContext>(FencedContexts contexts, IEnumerable<HostedApplication> applications)
     : IDbContextOptionsConfiguration<TContext>
     where TContext : DbContext
@@ -14,17 +14,9 @@ internal sealed class FenceConfiguration<TContext>(FencedContexts contexts, IEnu
         HasAtomicRuns = applications.Any(),
     };
 
-    private readonly bool _mayBeFenced = contexts.MayFence(typeof(TContext));
-
     public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
     {
         if (contexts.AddsRows) optionsBuilder.AddInterceptors(EmptyDatabaseInterceptor.Instance);
-        if (!_mayBeFenced)
-        {
-            optionsBuilder.AddInterceptors(_fences.Interceptors.OfType<CommandFence>().Single());
-            return;
-        }
-
         optionsBuilder.UseTableGuards();
         optionsBuilder.AddInterceptors(_fences.Interceptors);
         ((IDbContextOptionsBuilderInfrastructure)optionsBuilder).AddOrUpdateExtension(new FailureCleanupExtension());

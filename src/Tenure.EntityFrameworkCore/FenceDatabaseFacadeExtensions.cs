@@ -4,7 +4,6 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Tenure;
 using Tenure.EntityFrameworkCore;
-using Tenure.Jobs;
 
 namespace Microsoft.EntityFrameworkCore;
 
@@ -21,18 +20,20 @@ public static class FenceDatabaseFacadeExtensions
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="ArgumentException">The name of the election or the table is not valid.</exception>
     public static Task CreateFenceAsync(
-        this DatabaseFacade database, string election, SqlFenceOptions? options = null, CancellationToken cancellationToken = default) =>
-        ProvisionAsync(database, new SqlFence(election, options), cancellationToken);
-
-    /// <summary>Creates the fence of a group of partitions, as <see cref="CreateFenceAsync"/> does for an election.</summary>
-    /// <param name="database">The context's database.</param>
-    /// <param name="group">The group's name.</param>
-    /// <param name="options">The same options as for <c>FenceDbContext</c>.</param>
-    /// <param name="cancellationToken">Cancels the operation.</param>
-    /// <exception cref="ArgumentException">The name of the group or the table is not valid.</exception>
-    public static Task CreateGroupFenceAsync(
-        this DatabaseFacade database, string group, SqlFenceOptions? options = null, CancellationToken cancellationToken = default) =>
-        ProvisionAsync(database, SqlFence.ForGroup(group, options), cancellationToken);
+        this DatabaseFacade database, string election, SqlFenceOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(database);
+        SqlFence fence = new(election, options);
+        if (Providers.IsInMemory(database)) return Task.CompletedTask;
+        return database.UseConnectionAsync(
+            async connection =>
+            {
+                await fence.ProvisionAsync(connection, cancellationToken);
+                LeaderOf(database)?.Visited.Clear();
+                return fence;
+            },
+            cancellationToken);
+    }
 
     /// <inheritdoc cref="ExecuteFencedAsync{TResult}(DatabaseFacade, Func{CancellationToken, Task{TResult}}, IsolationLevel, CancellationToken)"/>
     public static Task ExecuteFencedAsync(
@@ -89,73 +90,13 @@ public static class FenceDatabaseFacadeExtensions
         ArgumentNullException.ThrowIfNull(work);
         if (Providers.IsInMemory(database)) return work(cancellationToken);
         DbContext context = database.GetService<ICurrentDbContext>().Context;
-        return ContextTransaction.ExecuteAsync(context, tick: null, work, isolationLevel, cancellationToken);
-    }
-
-    /// <inheritdoc cref="ExecuteOnceAsync(DatabaseFacade, Tick, Func{CancellationToken, Task}, IsolationLevel, CancellationToken)"/>
-    public static Task<bool> ExecuteOnceAsync(
-        this DatabaseFacade database, Tick tick, Func<CancellationToken, Task> work, CancellationToken cancellationToken = default) =>
-        database.ExecuteOnceAsync(tick, work, IsolationLevel.Unspecified, cancellationToken);
-
-    /// <summary>
-    /// Runs a job's work in one fenced transaction, saves the context's changes, and commits, unless the tick is done. The
-    /// transaction also stores the tick, so the work commits at most once for it, whichever replica runs it.
-    /// </summary>
-    /// <remarks>
-    /// Call this once in a run, with all of the tick's writes. As with <c>ExecuteFencedAsync</c>, the context's execution
-    /// strategy may run the work again, but not after a commit whose response was lost. A cancelled run commits nothing,
-    /// whichever token it passes.
-    /// </remarks>
-    /// <param name="database">The database of a context that <c>FenceDbContext</c> fences.</param>
-    /// <param name="tick">The tick that the job has received.</param>
-    /// <param name="work">Reads and writes with this context.</param>
-    /// <param name="isolationLevel">The transaction's isolation level.</param>
-    /// <param name="cancellationToken">Cancels the operation. The work receives it.</param>
-    /// <returns>
-    /// True if the work ran and is committed. False if this tick or a later one was committed before, possibly by this call
-    /// before a retry. For a <see cref="Tick.IsRerun"/>, later ticks do not count.
-    /// </returns>
-    /// <exception cref="FenceRefusedException">The leadership has ended. Nothing was written.</exception>
-    /// <exception cref="ArgumentException">The tick belongs to another job.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// The context is not fenced here, it has unsaved changes, or this run has already used its tick in this database.
-    /// </exception>
-    public static Task<bool> ExecuteOnceAsync(
-        this DatabaseFacade database,
-        Tick tick,
-        Func<CancellationToken, Task> work,
-        IsolationLevel isolationLevel,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(database);
-        ArgumentNullException.ThrowIfNull(tick);
-        ArgumentNullException.ThrowIfNull(work);
-        DbContext context = database.GetService<ICurrentDbContext>().Context;
-        // The run may also catch an error that precedes the transaction.
-        if (database.IsRelational()) TickAttempt.Of(tick)?.Expect(database.GetDbConnection());
-        if (context.ChangeTracker.HasChanges())
-        {
-            throw new InvalidOperationException(
-                $"{context.GetType().DisplayName()} has unsaved changes, which a retry of the tick {tick} could lose or save twice. "
-                + "Make them inside the work of ExecuteOnceAsync.");
-        }
-
-        return Providers.IsInMemory(database)
-            ? RunAndSaveAsync(cancellationToken)
-            : ContextTransaction.ExecuteAsync(context, tick, RunAndSaveAsync, isolationLevel, cancellationToken);
-
-        // A tick that commits without its changes would never run again.
-        async Task<bool> RunAndSaveAsync(CancellationToken token)
-        {
-            await work(token);
-            await context.SaveChangesAsync(token);
-            return true;
-        }
+        return ContextTransaction.ExecuteAsync(context, work, isolationLevel, cancellationToken);
     }
 
     /// <summary>
     /// Stores a tick in the context's current transaction, which you or a framework have begun and will commit. At most
-    /// one such transaction commits for a tick. Use it with an outbox or a mediator that owns the transaction.
+    /// one such transaction commits for a tick. Use it in a job of <c>AddJob</c> that cannot be atomic, for example
+    /// because an outbox or a mediator owns the transaction.
     /// </summary>
     /// <remarks>
     /// Call this once in a run, before the transaction's first read. A commit through the context fails if the run was
@@ -184,8 +125,8 @@ public static class FenceDatabaseFacadeExtensions
     /// leader may run it too, so it must be safe to repeat. Outside leader work, this only runs the work.
     /// </summary>
     /// <remarks>
-    /// The work may write outside its tick's transaction, and with any context, also with <c>WithStrictFencing</c>. If such
-    /// a write needs the token, as for a guarded table, call <c>ExecuteFencedAsync</c> inside the work.
+    /// The work may write outside its tick's transaction, and with any context, without a warning. If such a write needs
+    /// the token, as for a guarded table, call <c>ExecuteFencedAsync</c> inside the work.
     /// </remarks>
     /// <param name="database">The context's database.</param>
     /// <param name="work">Uses this context, whose commands carry no token meanwhile.</param>
@@ -216,20 +157,6 @@ public static class FenceDatabaseFacadeExtensions
     {
         DbContext context = database.GetService<ICurrentDbContext>().Context;
         return ContextFences.Of(context)?.Find(context);
-    }
-
-    private static Task ProvisionAsync(DatabaseFacade database, SqlFence fence, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(database);
-        if (Providers.IsInMemory(database)) return Task.CompletedTask;
-        return database.UseConnectionAsync(
-            async connection =>
-            {
-                await fence.ProvisionAsync(connection, cancellationToken);
-                LeaderOf(database)?.Visited.Clear();
-                return fence;
-            },
-            cancellationToken);
     }
 
     /// <summary>Opens the connection through EF Core, so that the application's connection interceptors run.</summary>

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Tenure.Sql.Tests;
 
@@ -47,6 +48,29 @@ public abstract partial class SqlFenceTests<TDatabase>
 
         Task RunAsync(IServiceProvider services, CancellationToken lost) => services.GetRequiredService<SqlFence>()
             .ExecuteAsync(services.GetRequiredService<DbDataSource>(), Leadership.Current!.Token, CountOnceAsync, lost);
+    }
+
+    [SkippableFact]
+    public async Task A_claim_inside_ExecuteAsync_has_one_effect_and_no_warning()
+    {
+        using LineLog log = new(LogLevel.Warning);
+        await using ServiceProvider host = await BuildAsync(shop => shop.AddJob<IServiceProvider>(Job, Schedule.Never, RunAsync));
+        host.GetRequiredService<ILoggerFactory>().AddProvider(log);
+
+        for (int run = 0; run < 2; run++) await host.GetRequiredService<WorkTester>().RunJobAsync(new Tick(Job, TickAt(1).Time));
+
+        await using DbConnection observer = await database.OpenAsync();
+        (await CountAsync(observer)).ShouldBe(1);
+        log.Texts.ShouldNotContain(line => line.Contains("outside its tick's transaction"));
+
+        Task RunAsync(IServiceProvider services, Tick tick, CancellationToken lost)
+        {
+            (SqlFence fence, FencingToken token) = (services.GetRequiredService<SqlFence>(), Leadership.Current!.Token);
+            return fence.ExecuteAsync(services.GetRequiredService<DbDataSource>(), token, async (connection, transaction, _) =>
+            {
+                if (await fence.ClaimOnceAsync(transaction, token, tick, lost)) await CountOnceAsync(connection, transaction, lost);
+            }, lost);
+        }
     }
 
     private string Job => $"{Scope}-job";

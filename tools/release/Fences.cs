@@ -27,14 +27,10 @@ async Task WriteTablesAsync(DbConnection connection)
     Tick tick = new("job", new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
     byte[] entry = [0, 255];
     await job.ProvisionAsync(connection);
-    await job.RaiseAsync(connection, leader);
-    await using (DbTransaction transaction = await connection.BeginTransactionAsync())
+    await job.ExecuteAsync(connection, leader, async (_, transaction, _) =>
     {
-        await job.ClaimOnceAsync(transaction, leader, tick);
-        await job.AppendLogAsync(transaction, leader, entry);
-        await transaction.CommitAsync();
-    }
-
+        if (await job.ClaimOnceAsync(transaction, leader, tick)) await job.AppendLogAsync(transaction, leader, entry);
+    });
     await orders.ProvisionAsync(connection);
     await orders.ExecuteAsync(connection, owner, (_, transaction, _) => orders.AppendLogAsync(transaction, owner, entry));
 }

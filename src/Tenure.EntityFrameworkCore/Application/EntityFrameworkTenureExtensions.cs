@@ -61,7 +61,7 @@ public static class EntityFrameworkTenureExtensions
                     $"{builder.Application} has calls of MigrateAtStartup with different options: keep one, which serves all modules.");
         }
 
-        builder.Application.Own.Add(step);
+        builder.Application.Add(step);
         if (first is null) return builder;
         // The steps of earlier modules need their tables.
         ServiceDescriptor added = services.Last(service => StepOf(service) == step);

@@ -11,7 +11,7 @@ namespace Tenure.EntityFrameworkCore;
 
 /// <summary>The step of <c>MigrateAtStartup</c>. It reads the contexts when it runs, because later modules add some.</summary>
 internal sealed class MigrationStep(HostedApplication application, string name, StartupStepOptions options)
-    : ApplicationStep(application, name, options, (scope, lost) => RunAsync(application, scope, lost))
+    : UnfencedStep(application, name, options, (scope, lost) => RunAsync(application, scope, lost))
 {
     /// <summary>Each may take a timeout, and so many are no fault of single tenants.</summary>
     private const int MaxUnreachable = 10;

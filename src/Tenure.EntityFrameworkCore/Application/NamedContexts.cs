@@ -27,8 +27,8 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     {
         if (!_databases.TryAdd(typeof(TContext), new ContextDatabase<TContext>(application.Name))) return;
         if (_databases.Count == 1) application.Services.AddKeyedSingleton(application.Name, (host, _) => FindDefault(host));
-        application.ForEachElection(election => election.FenceContexts<TContext>(
-            host => host.GetRequiredKeyedService<SqlFence>(election.Name), coversDatabase: true));
+        application.ForEachElection(
+            election => election.FenceContexts<TContext>(host => host.GetRequiredKeyedService<SqlFence>(election.Name)));
     }
 
     /// <summary>Returns the contexts that have a database in the scope, with that database.</summary>

@@ -64,16 +64,14 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             {
                 if (context != owner && scope.GetService(context.GetType()) != context) continue;
                 if (Participant.Of(context)?.Connection.HasRolledBack == true && context.ChangeTracker.HasChanges())
-                    throw Unsaved(context.GetType().DisplayName(), "after a rollback or a failed save, which need ChangeTracker.Clear()");
+                {
+                    throw AtomicTransaction.Of(run)!.Refuse($"leave changes unsaved in a {context.GetType().DisplayName()} "
+                        + "after a rollback or a failed save, which need ChangeTracker.Clear()");
+                }
+
                 await context.SaveChangesAsync(lost);
             }
-
-            if (AtomicTransaction.Of(run) is not null && run.FindUnsaved!() is { } name)
-                throw Unsaved(name, "that is not its scope's own instance of that class");
         }
-
-        Exception Unsaved(string context, string which) =>
-            AtomicTransaction.Of(run)!.Refuse($"leave changes unsaved in a {context} {which}");
     }
 
     /// <summary>

@@ -35,10 +35,10 @@ internal sealed class ContextState
     /// <summary>The run of a job in which the context was resolved, if any.</summary>
     public TickAttempt? Attempt { get; }
 
-    /// <summary>That run, or the data step.</summary>
+    /// <summary>That run, or the seed.</summary>
     public IEffect? Effect => Owner is null ? null : (IEffect?)StepTransaction.Of(Owner.Token) ?? Attempt;
 
-    /// <summary>Null if no delegate has failed, or a later one has committed on a clean tracker.</summary>
+    /// <summary>Null unless a failed delegate has left the tracker dirty, and no later one has committed on a clean tracker.</summary>
     public Leftovers? Leftovers { get; set; }
 
     /// <summary>The last claim of <c>ClaimOnceAsync</c>.</summary>
@@ -68,7 +68,7 @@ internal sealed class ContextState
     /// <summary>The transaction of a command that would otherwise have run in autocommit mode.</summary>
     public CommandTransaction? CommandTransaction { get; set; }
 
-    /// <summary>The transaction of <c>ExecuteFencedAsync</c> or <c>ExecuteOnceAsync</c>, while it begins.</summary>
+    /// <summary>The transaction of <c>ExecuteFencedAsync</c>, while it begins.</summary>
     public ContextTransaction? StartingTransaction { get; set; }
 
     /// <summary>Who has last shown a token on the open connection.</summary>

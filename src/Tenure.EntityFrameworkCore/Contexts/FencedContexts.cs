@@ -5,11 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>
-/// One call of <c>FenceDbContext</c> or <c>FenceDatabase</c>. The fence is made late, because a later call may make the
-/// election a group.
-/// </summary>
-internal sealed record FenceRegistration(string Election, Type Context, Func<IServiceProvider, SqlFence> Fence, bool CoversDatabase);
+/// <summary>A context that an election has named. The fence is made late, because a later call may make it a group.</summary>
+internal sealed record FenceRegistration(string Election, Type Context, Func<IServiceProvider, SqlFence> Fence);
 
 /// <summary>Which elections of a host fence which classes of context.</summary>
 /// <param name="host">The root services.</param>
@@ -23,13 +20,6 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
 
     /// <summary>Whether a registration may have created Tenure's tables before the application has created its own.</summary>
     public bool AddsRows => _registrations.SelectMany(each => each).Any(each => each.Fence(host).AddsRows);
-
-    /// <summary>
-    /// Whether any registration may fence this class. That is a guess, because a context's options are built before its database is
-    /// known.
-    /// </summary>
-    public bool MayFence(Type context) =>
-        _registrations.SelectMany(each => each).Any(each => each.CoversDatabase || each.Context == context);
 
     /// <summary>
     /// Returns the classes of the contexts that an election fences. The first call may create each context of the host, and check its
@@ -65,7 +55,7 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
     private Dictionary<Type, SqlFence> FindFences(string election)
     {
         Dictionary<Type, SqlFence> fences = _registrations[election].ToDictionary(each => each.Context, each => each.Fence(host));
-        foreach (FenceRegistration registration in _registrations[election].Where(each => each.CoversDatabase))
+        foreach (FenceRegistration registration in _registrations[election])
             Synchronously.Run(() => AddNeighborsAsync(registration, fences));
         return fences;
     }

@@ -24,7 +24,7 @@ internal sealed partial class LeaderContext(
     /// <summary>The run of a job that the context writes for, if any.</summary>
     public TickAttempt? Attempt => state.Attempt ?? TickAttempt.Current;
 
-    /// <summary>The data step or the run of a job that the context writes for, if any.</summary>
+    /// <summary>The seed or the run of a job that the context writes for, if any.</summary>
     public IEffect? Effect => (IEffect?)StepTransaction.Of(Token) ?? Attempt;
 
     /// <summary>Whether the context's commands on this thread run in a transaction of <c>System.Transactions</c>.</summary>
@@ -159,13 +159,13 @@ internal sealed partial class LeaderContext(
         // Oracle's driver for MySQL would commit the empty transaction of a reopened connection, and report success.
         if (context.Database.CurrentTransaction?.TransactionId != transactionId) throw TransactionEnded();
         if (FencedTransaction.On(context.Database.GetDbConnection()) is not { } owner) return;
-        throw StepTransaction.Of(Token)?.Refuse("The step commits its transaction itself") ?? Refuse(
+        throw Refuse(
             $"{Name} cannot commit inside {owner.Method}, which commits when its work returns. "
             + "Call only SaveChanges there. If an outbox or a unit of work has to commit, let it own the transaction, "
             + "and call ClaimOnceAsync in it.");
     }
 
-    public InvalidOperationException CannotMigrate() => StepTransaction.Of(Token)?.Refuse("The step has a migration") ?? Refuse(
+    public InvalidOperationException CannotMigrate() => Refuse(
         $"{Name} cannot change the schema in the leader work of the election '{fence.Scope}', because migrations cannot be fenced. "
         + "Migrate with RunAtStartup, or inside Database.ExecuteUnfencedAsync.");
 

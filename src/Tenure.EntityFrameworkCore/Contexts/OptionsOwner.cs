@@ -36,7 +36,7 @@ internal sealed class OptionsOwner(WorkScope scope) : IInterceptor
         {
             string problem = $"its work has built a pool of {context} from its options, whose contexts are not fenced in "
                 + $"callbacks. Call AddPooledDbContextFactory, and inject IDbContextFactory<{context}>";
-            if (host.Unprotected.Report(options.GetType(), problem) is { } refusal) throw refusal;
+            host.Unprotected.Warn(options.GetType(), problem);
         }
         else if (!isFirstUse && Leadership.Current is null && host.Unprotected.IsFirst(options.GetType()))
         {

@@ -14,7 +14,7 @@ public static class TableGuardExtensions
     /// next migration, or <c>EnsureCreated</c>, creates the guard and the fence. Call this once for each election that writes.
     /// </summary>
     /// <param name="entity">The entity type.</param>
-    /// <param name="election">The election or job set, which calls <c>FenceDbContext</c>; or one job of a set.</param>
+    /// <param name="election">The application or the election that fences the context; or one job of an application.</param>
     /// <param name="allowInserts">Whether everybody may insert, as into an outbox.</param>
     /// <param name="options">The same options as for <c>FenceDbContext</c>.</param>
     /// <exception cref="ArgumentException">A name is not valid.</exception>

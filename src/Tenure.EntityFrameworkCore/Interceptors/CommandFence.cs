@@ -99,7 +99,6 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
             throw leader.CannotMigrate();
         leader.ThrowIfCannotWrite();
         EarlyCommits.ThrowIfInTick(command, eventData);
-        EarlyCommits.ThrowIfInStep(command, eventData, leader.Token);
 
         // Somebody else's transaction is checked before each write. Its owner may have rolled back to a savepoint, or begun another.
         if (!leader.IsInCheckedTransaction(command.Connection!)) return true;

@@ -1,12 +1,11 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
-/// Refuses the statements that would commit a part of a tick or a startup step. One that it misses, as in a procedure, is still
-/// reported when the transaction ends.
+/// Refuses the statements that would commit a part of a claimed tick. One that it misses, as in a procedure, is still reported
+/// when the transaction ends.
 /// </summary>
 internal static class EarlyCommits
 {
@@ -19,14 +18,5 @@ internal static class EarlyCommits
             FenceProblem.TransactionAborted,
             $"{verb} would commit a part of the tick of '{claim.Row.Scope}', so it was not "
             + "run. Use DELETE or a temporary table, or run it before the tick's transaction.");
-    }
-
-    public static void ThrowIfInStep(DbCommand command, CommandEventData eventData, FencingToken token)
-    {
-        if (StepTransaction.Of(token) is not { } step) return;
-        string? verb = TransactionStatements.FindControl(Writes.CodeOf(command, eventData));
-        if (Providers.Find(eventData.Context!)?.CommitsEachSchemaChange == true)
-            verb ??= TransactionStatements.FindImplicitCommit(Writes.CodeOf(command, eventData));
-        if (verb is not null) throw step.Refuse($"The step's {verb} can end its transaction early");
     }
 }

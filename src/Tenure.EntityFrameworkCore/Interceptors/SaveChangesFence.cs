@@ -23,7 +23,7 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
         LeaderContext? leader = fences.Find(context);
         if (leader is not null) FailureCleanup.ForgetDisposedTransaction(context);
         leader?.ThrowIfCannotWrite();
-        // Even ExecuteUnfencedAsync must not save what a rolled-back transaction has left in the tracker.
+        // Even ExecuteUnfencedAsync should not save what a rolled-back transaction has left in the tracker.
         if (ContextState.Find(context) is not { } state) return result;
         if (state.Claim is { LacksCommit: true, IsCurrent: false } claim) throw claim.HasFailed();
         if (leader is not null) Leftovers.ThrowIfInDoubt(context, leader);

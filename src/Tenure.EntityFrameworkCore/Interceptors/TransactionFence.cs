@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -11,7 +10,6 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     public override DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {
         if (ContextClaim.Find(eventData.Context, result) is { } claim) UnsavedChanges.Watch(claim, eventData.Context!);
-        if (fences.Find(eventData.Context)?.Effect is StepTransaction step) NearbyContexts.Of(step).Keep(eventData.Context!);
         return result;
     }
 
@@ -57,7 +55,6 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     public override void TransactionFailed(DbTransaction transaction, TransactionErrorEventData eventData)
     {
         TickClaim? claim = ContextClaim.Find(eventData.Context, transaction);
-        claim?.Expected?.Failure ??= eventData.Exception;
         // Only a commit that was sent has an unknown outcome. After other errors, the transaction may go on.
         if (eventData.Action == "Commit" && claim is { IsCompleted: true } or { Row.OwnsTransaction: false }) claim.Abandon();
         if (eventData.Action == "ReleaseSavepoint") ContextState.Find(eventData.Context)?.IgnoredFailure = eventData.Exception;

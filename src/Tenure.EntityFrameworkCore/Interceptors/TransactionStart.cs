@@ -44,9 +44,9 @@ internal sealed class TransactionStart(ContextFences fences) : DbTransactionInte
         // A provider creates and drops a database through a second connection.
         if (connection != context.Database.GetDbConnection()) throw leader.CannotMigrate();
         TransactionKind kind = EntityFrameworkInternals.IsSaving(context) ? TransactionKind.Implicit : TransactionKind.Explicit;
-        // EF Core would wrap a later refusal, and on SQLite this transaction would first wait for the tick's or the step's.
+        // EF Core would wrap a later refusal, and on SQLite this transaction would first wait for the tick's or the seed's.
         if (kind == TransactionKind.Implicit) AtomicTransaction.Of(leader.Effect)?.OnWriteBeside("a context");
-        if (kind == TransactionKind.Implicit) leader.Effect?.OnWriteBeside(context.GetType().DisplayName(), isRepeatable: false);
+        if (kind == TransactionKind.Implicit) leader.Effect?.OnWriteBeside(context.GetType().DisplayName());
 
         ContextTransaction? owned = leader.State.StartingTransaction;
         DbTransaction transaction = owned is not null

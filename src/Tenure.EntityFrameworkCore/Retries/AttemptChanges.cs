@@ -46,9 +46,6 @@ internal sealed class AttemptChanges
         return tracked;
     }
 
-    /// <summary>Whether the earlier entities differ from what they were, be they still tracked or not.</summary>
-    public bool HasChangedEntities() => !new ObjectGraph(Earlier, excluded: []).IsSameAs(_entities);
-
     /// <summary>Returns whether the tracker and its entities are exactly as they were before the attempt.</summary>
     public bool TryUndo(bool resetsProperties)
     {
@@ -59,7 +56,8 @@ internal sealed class AttemptChanges
             if (resetsProperties) ResetProperties();
             Dictionary<object, EntityEntry> tracked = FindTracked(_tracker);
             return tracked.Count == Earlier.Length && Earlier.All(tracked.ContainsKey)
-                && Describe(Earlier.Select(entity => tracked[entity])).IsSameAs(_entries) && !HasChangedEntities();
+                && Describe(Earlier.Select(entity => tracked[entity])).IsSameAs(_entries)
+                && new ObjectGraph(Earlier, excluded: []).IsSameAs(_entities);
         }
         catch (Exception)
         {

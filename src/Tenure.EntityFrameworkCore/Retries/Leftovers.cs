@@ -1,21 +1,13 @@
 using Microsoft.EntityFrameworkCore;
-using Tenure.Jobs;
 
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>What the last failed delegate has left in a context, for the application's later calls.</summary>
-/// <param name="Tick">The id of its tick, if it had one.</param>
-/// <param name="Dirty">The entities that were tracked before it, if the undo could not restore all of them.</param>
-/// <param name="Dropped">The entities that a retry of the tick must not use again.</param>
-internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> Dropped)
+/// <param name="Dirty">The entities that were tracked before it, of which the undo could not restore all.</param>
+/// <param name="IsInDoubt">Whether its commit has an unknown outcome, so that their values may or may not be the database's.</param>
+internal sealed record Leftovers(object[] Dirty, bool IsInDoubt)
 {
-    /// <summary>Whether the delegate has changed and then detached them, so that nothing shows if they are loaded again.</summary>
-    public bool AreOutOfReach { get; set; }
-
-    /// <summary>Whether its commit has an unknown outcome, so that the entities' values may or may not be the database's.</summary>
-    public bool IsInDoubt { get; init; }
-
-    /// <summary>Call it before a fenced write. It is refused also without strict fencing, because a wrong guess skips a batch.</summary>
+    /// <summary>Call it before a fenced write. A warning would not do, because a wrong guess skips a batch.</summary>
     public static void ThrowIfInDoubt(DbContext context, LeaderContext leader)
     {
         if (leader.State.Leftovers is not { IsInDoubt: true } left || !left.AreTrackedBy(context)) return;
@@ -34,13 +26,7 @@ internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> D
         if ((state.Owner ?? Leadership.Current)?.Token is not { } token || WorkServices.Of(token) is not { } host) return;
         string problem = $"its work saves a {context.GetType().DisplayName()} whose entities still have changes of a transaction "
             + "that has failed. After such an error, call ChangeTracker.Clear() and load them again, or use a new context";
-        if (host.Unprotected.Report((typeof(Leftovers), context.GetType()), problem) is not { } refusal) return;
-        TickAttempt? run = state.Attempt ?? TickAttempt.Current;
-        run?.OnReportedWrite(refusal, followsFailure: true);
-        FailedWrites.Report(token, refusal.Message);
-        // A loop that catches the refusal would never write again.
-        if (run is null) host.Unprotected.RestartWork(token);
-        throw refusal;
+        host.Unprotected.Warn((typeof(Leftovers), context.GetType()), problem);
     }
 
     /// <summary>It is false once the application has cleared the tracker.</summary>

@@ -4,12 +4,11 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>The contexts that a run, a data step or a delegate has created or used. It keeps only the joined ones alive.</summary>
+/// <summary>The contexts that a run, a seed or a delegate has created or used. It keeps only the joined ones alive.</summary>
 internal sealed class NearbyContexts
 {
     private readonly ConditionalWeakTable<DbContext, Lease> _leases = [];
     private readonly ConcurrentQueue<DbContext> _joined = [];
-    private volatile bool _hasSuspects;
 
     /// <summary>Those that a pool has not handed on since.</summary>
     public IEnumerable<DbContext> All => _leases.Where(each => each.Key.ContextId == each.Value.Id).Select(each => each.Key);
@@ -49,29 +48,7 @@ internal sealed class NearbyContexts
         _joined.Enqueue(context);
     }
 
-    /// <summary>Remembers the contexts that have state when an attempt has failed, and returns one of them.</summary>
-    public DbContext? MarkSuspects(DbContext except)
-    {
-        _hasSuspects = true;
-        DbContext? found = null;
-        foreach ((DbContext context, Lease lease) in _leases.Where(each => each.Key != except))
-        {
-            lease.IsSuspect = context.ContextId == lease.Id && HasState(context);
-            if (lease.IsSuspect) found = context;
-        }
-
-        return found;
-    }
-
-    /// <summary>Returns those of them that the application has neither cleared nor disposed of since.</summary>
-    public DbContext[] FindSuspects(DbContext except) => _hasSuspects
-        ? [.. _leases.Where(each => each.Value.IsSuspect && each.Key != except && HasState(each.Key)).Select(each => each.Key)]
-        : [];
-
     private string? FindUnsaved() => All.FirstOrDefault(UnsavedChanges.AreLeftIn)?.GetType().DisplayName();
 
-    private sealed record Lease(DbContextId Id)
-    {
-        public bool IsSuspect { get; set; }
-    }
+    private sealed record Lease(DbContextId Id);
 }

@@ -6,33 +6,25 @@ namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
 /// Lets a delegate run again only on state that its failed attempts have not changed: see docs/dev/adr/0064. One object
-/// serves one call. The strategy retries only without any doubt, and the application unless there is evidence.
+/// serves one call, whose strategy retries only without any doubt.
 /// </summary>
-internal sealed class RetryCheck(DbContext context, ContextState state, Tick? tick, TickAttempt? run)
+internal sealed class RetryCheck(DbContext context, ContextState state, TickAttempt? run)
 {
     private static readonly AsyncLocal<RetryCheck?> Ambient = new();
 
     private readonly NearbyContexts _nearby = run is null ? new() : NearbyContexts.Of(run);
 
     /// <summary>The entities of failed attempts that are no longer tracked. A variable may still refer to one.</summary>
-    private readonly HashSet<object> _dropped = tick is not null && state.Leftovers?.Tick == tick.Id
-        ? state.Leftovers.Dropped
-        : new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _dropped = new(ReferenceEqualityComparer.Instance);
 
     private readonly List<object> _newlyTracked = [];
     private AttemptChanges? _changes;
-    private int _writesBeside;
 
     /// <summary>Why the strategy must not retry.</summary>
     private string? _doubt;
 
-    /// <summary>How the present attempt has used the state of a failed one.</summary>
-    private string? _evidence;
-
     /// <summary>The error of the last attempt in which the delegate ran; null before the first retry.</summary>
     public Exception? Failure { get; private set; }
-
-    private string DirtyTracker => $"the failed attempt has changed entities that {context.GetType().DisplayName()} tracked before it";
 
     /// <summary>Call it when a work gets a context, which tracks nothing yet.</summary>
     public static void OnCreated(DbContext other, DbContextId lease, TickAttempt? run)
@@ -52,34 +44,24 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
     /// <exception cref="UnsafeRetryException">The transaction must be rolled back.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> work)
     {
-        if (tick is not null && state.Leftovers is { } left)
-        {
-            if (left.AreTrackedBy(context) || (left.AreOutOfReach && left.Tick == tick.Id)) _evidence = DirtyTracker;
-            else state.Leftovers = left with { Dirty = [] };
-        }
-
         ThrowIfUnsafe();
         ChangeTracker tracker = context.ChangeTracker;
         _changes = new AttemptChanges(tracker);
-        _writesBeside = run?.WritesBeside ?? 0;
         ObjectGraph droppedBefore = new(_dropped, excluded: _changes.Earlier);
-        DbContext[] suspects = tick is null ? [] : _nearby.FindSuspects(except: context);
         Ambient.Value = this;
         tracker.Tracked += OnTracked;
-        foreach (DbContext suspect in suspects) suspect.SavingChanges += OnSuspectSaving;
         try
         {
             T result = await work();
             // Only the retry itself can show that the application has kept an object of a failed attempt.
             if (_newlyTracked.Any(_dropped.Contains) || !new ObjectGraph(_dropped, _changes.Earlier).IsSameAs(droppedBefore))
-                _evidence ??= "it uses an entity of the failed attempt again";
+                _doubt = "it uses an entity of the failed attempt again";
             ThrowIfUnsafe();
             return result;
         }
         finally
         {
             tracker.Tracked -= OnTracked;
-            foreach (DbContext suspect in suspects) suspect.SavingChanges -= OnSuspectSaving;
         }
     }
 
@@ -91,17 +73,17 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
         if (Interlocked.Exchange(ref _changes, null) is not { } changes) return;
         if (failure is not UnsafeRetryException) Failure = failure;
         bool isClean = changes.TryUndo(resetsProperties: !mayHaveCommitted);
-        if (!isClean) _doubt ??= DirtyTracker;
-        if (_nearby.MarkSuspects(except: context) is { } other) _doubt ??= Describe(other);
-        if (tick is not null && run?.WritesBeside > _writesBeside) _doubt ??= "it has written outside its transaction";
+        if (!isClean)
+        {
+            _doubt ??= $"the failed attempt has changed entities that {context.GetType().DisplayName()} tracked before it";
+            state.Leftovers = new Leftovers(changes.Earlier, IsInDoubt: mayHaveCommitted);
+        }
+
+        if (_nearby.All.FirstOrDefault(each => each != context && NearbyContexts.HasState(each)) is { } other) _doubt ??= Describe(other);
         if (WolverineOutbox.IsUsedBy(run) || _newlyTracked.Any(entity => WolverineOutbox.Owns(entity.GetType())))
             _doubt ??= WolverineOutbox.Doubt;
-
-        object[] dirty = isClean ? state.Leftovers?.Dirty ?? [] : changes.Earlier;
-        _dropped.UnionWith(_newlyTracked.Concat(dirty));
+        _dropped.UnionWith(_newlyTracked.Concat(state.Leftovers?.Dirty ?? []));
         _newlyTracked.Clear();
-        state.Leftovers = new Leftovers(tick?.Id, dirty, _dropped) { IsInDoubt = mayHaveCommitted && !isClean };
-        state.Leftovers.AreOutOfReach = !isClean && !state.Leftovers.AreTrackedBy(context) && changes.HasChangedEntities();
     }
 
     private static string Describe(DbContext other) =>
@@ -109,8 +91,7 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
 
     private void ThrowIfUnsafe()
     {
-        string? reason = Failure is null ? _evidence : _evidence ?? _doubt;
-        if (reason is not null) throw new UnsafeRetryException(reason);
+        if (Failure is not null && _doubt is not null) throw new UnsafeRetryException(_doubt);
     }
 
     /// <summary>
@@ -121,11 +102,6 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
     {
         bool isNew = other != context && _nearby.Add(other, other.ContextId);
         if (isNew && Failure is not null && NearbyContexts.HasState(other)) _doubt ??= Describe(other);
-    }
-
-    private void OnSuspectSaving(object? suspect, SavingChangesEventArgs arguments)
-    {
-        if (Ambient.Value == this) _evidence ??= Describe((DbContext)suspect!);
     }
 
     private void OnTracked(object? sender, EntityTrackedEventArgs arguments)

@@ -2,7 +2,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Finds the changes that a tick or a data step leaves unsaved. It would be stored as done, and never run again.</summary>
+/// <summary>Finds the changes that a tick or a seed leaves unsaved. It would be stored as done, and never run again.</summary>
 internal static class UnsavedChanges
 {
     /// <summary>Call it for a context that claims a tick, or joins its transaction.</summary>

@@ -6,7 +6,7 @@ using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Reports a command of a work that writes without a fence, or outside the transaction of its tick or step.</summary>
+/// <summary>Reports a command of a work that writes without a fence, or outside the transaction of its tick or seed.</summary>
 internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, Action report, Action? onRead)
 {
     /// <summary>Returns null for a command that is protected, only reads, or belongs to no work.</summary>
@@ -22,8 +22,6 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         if (eventData.CommandSource is CommandSource.SaveChanges) UnsavedChanges.OnSaving(context);
         if (UnprotectedWrites.AreIntended || state?.IsUnfenced == true) return null;
         TickAttempt? attempt = state?.Attempt ?? TickAttempt.Current;
-        // This stops a loop that catches each error and ignores its token, but not a singleton's loop that outlives the run.
-        if (attempt?.Run.IsOver == false) attempt.ThrowIfRefused();
         RetryCheck.OnUsed(context, attempt);
         StepTransaction? step = StepTransaction.Of(token);
         if (step?.HasSucceeded == true) return null;
@@ -51,11 +49,10 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
             return new(command, eventData, () => atomic.OnWriteBeside($"a {name}"), onRead: null);
         bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal)
             && command.CommandText.Contains($"'{Uri.EscapeDataString(token.Scope)}'", StringComparison.Ordinal);
-        // A step refuses a write beside its transaction, whether that is fenced or not.
-        if (leader is null && transaction is null && !hasCondition && step is null)
+        if (leader is null && transaction is null && !hasCondition)
         {
             WorkServices? host = WorkServices.Of(token);
-            return host is null ? null : new(command, eventData, () => ReportUnfenced(name, host, token, attempt), onRead);
+            return host is null ? null : new(command, eventData, () => WarnOfUnfenced(name, host), onRead);
         }
 
         return effect is null ? null : new(command, eventData, ReportBeside, onRead);
@@ -64,7 +61,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         {
             // A former leader must see its refusal.
             leader?.ThrowIfCannotWrite();
-            effect.OnWriteBeside(name, isRepeatable: false);
+            effect.OnWriteBeside(name);
         }
     }
 
@@ -84,10 +81,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
             ? throw AtomicTransaction.Of(state.Effect ?? TickAttempt.Current)!.Refuse("change the schema with a migration")
             : null;
 
-    /// <summary>
-    /// Warns once of a read that misses the writes of the work's transaction. Strict fencing allows such a read too, because it may
-    /// concern other rows.
-    /// </summary>
+    /// <summary>Warns once of a read that misses the writes of the work's transaction.</summary>
     private static void WarnOfRead(FencingToken token, string work, string context)
     {
         if (WorkServices.Of(token) is { } host && host.Unprotected.IsFirst((typeof(UncommittedWrites), work, context)))
@@ -97,21 +91,11 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     private static bool SaysWrite(DbCommand command, CommandEventData eventData) => eventData.CommandSource is CommandSource.SaveChanges
         || StatementText.Writes(command.CommandText, Providers.Find(eventData.Context!)?.HasBackslashEscapes == true);
 
-    private static void ReportUnfenced(string name, WorkServices host, FencingToken token, TickAttempt? attempt)
-    {
-        string fix = host.IsOfApplication
-            ? "AddTenure fences it if its connection string names the same server and database, with the same spelling. "
-            : $"add FenceDbContext<{name}>(). FenceDatabase covers it only if the connection strings spell the server alike. "
-                + (attempt is null ? "" : "To write once for each tick, it must also join the transaction of ExecuteOnceAsync. ");
-        string problem = $"its work writes with an instance of {name} that is not fenced, so a former leader's write can "
-            + $"land. Get it from AddDbContext, and {fix}"
-            + "If the write needs no fence, use ExecuteUnfencedAsync";
-        Exception? refusal = host.Unprotected.Report(SubjectOf(name), problem);
-        attempt?.OnReportedWrite(refusal);
-        if (refusal is null) return;
-        FailedWrites.Report(token, refusal.Message);
-        throw refusal;
-    }
+    private static void WarnOfUnfenced(string name, WorkServices host) => host.Unprotected.Warn(
+        SubjectOf(name),
+        $"its work writes with an instance of {name} that is not fenced, so a former leader's write can land. Get it from AddDbContext. "
+        + "Tenure fences it if its connection string names the same server and database, with the same spelling. For another "
+        + $"database, add FenceDbContext<{name}>() to the election. If the write needs no fence, use ExecuteUnfencedAsync");
 
     /// <summary>
     /// Whether the command writes, by its text or by a function that it calls. The fence takes a doubtful command for a write, but a read

@@ -72,6 +72,14 @@ internal sealed class HostedApplication : IApplication
         Options.Jobs.Add(Own, job);
     }
 
+    public void Add(StartupStep step)
+    {
+        if (Services.Any(service => service.ImplementationInstance is StartupStep other && other.Election == step.Election))
+            throw new ArgumentException($"The startup step '{step.Name}' was added to '{Name}' before. Give each step its own name.");
+        Own.OnSiblings();
+        Services.AddSingleton(step);
+    }
+
     /// <summary>Returns the election or the group for a kind of work, and adds it if it is new.</summary>
     public LeaderElectionBuilder Election(string name, string use, bool isShared)
     {

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Tenure.Application;
-using Tenure.Startup;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Tenure;
@@ -29,7 +28,7 @@ public sealed partial class TenureBuilder
         ArgumentNullException.ThrowIfNull(run);
         StartupStepOptions options = new();
         configure?.Invoke(options);
-        Application.Own.Add(new ApplicationStep(Application, name, options, RunAsync));
+        Application.Add(new UnfencedStep(Application, name, options, RunAsync));
         return this;
 
         async Task RunAsync(IServiceProvider scope, CancellationToken lost)
@@ -56,12 +55,7 @@ public sealed partial class TenureBuilder
         SeedOptions options = new();
         configure?.Invoke(options);
         Application.Require(() => Application.ProblemOfTransaction($"the seed '{name}'", nameof(RunAtStartup)));
-        Application.Own.Add(new DataStep(Application.Name, name, version, options.WaitTimeout)
-        {
-            FindFence = hosted => hosted.RegisteredFences.OfType<IDatabaseFence>().FirstOrDefault(),
-            RunAsync = (scope, step, lost) => Application.Database.RunAtomicAsync(
-                scope, tick: null, step, () => run(WorkActivator.Get<T>(scope.ServiceProvider), lost), lost),
-        });
+        Application.Add(new SeedStep(Application, name, version, options, (scope, lost) => run(WorkActivator.Get<T>(scope), lost)));
         return this;
     }
 

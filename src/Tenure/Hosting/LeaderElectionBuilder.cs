@@ -111,21 +111,6 @@ public sealed partial class LeaderElectionBuilder
         where TFence : class, IFence => WithFence(provider => HostFence.Resolve<TFence>(provider, Name));
 
     /// <summary>
-    /// Refuses the database writes that otherwise cause a warning: those through a <c>DbContext</c> that is not fenced,
-    /// and those of a job outside its tick's transaction. <c>ExecuteUnfencedAsync</c> still allows both.
-    /// </summary>
-    /// <remarks>
-    /// A job then writes in <c>ExecuteOnceAsync</c> or after <c>ClaimOnceAsync</c>. If all of its writes are safe to
-    /// repeat, it can write during <c>ExecuteFencedAsync</c> instead. A refusal cancels the run, and ends the tick's attempts.
-    /// A run also fails if it returns although its tick's transaction has not committed.
-    /// </remarks>
-    public LeaderElectionBuilder WithStrictFencing()
-    {
-        Update(Registration with { IsStrict = true });
-        return AddService();
-    }
-
-    /// <summary>
     /// Gives the works their own instance of a singleton for each leadership. That instance carries the leadership, so its loops
     /// and callbacks are fenced, and it is disposed when the works have ended. Requests keep using the singleton.
     /// </summary>
@@ -144,6 +129,8 @@ public sealed partial class LeaderElectionBuilder
     }
 
     internal void AddFilter(WorkFilter filter) => Update(Registration with { Filters = [.. Registration.Filters, filter] });
+
+    internal void OnSiblings() => Update(Registration with { HasSiblings = true });
 
     internal void OnConnectionFence() => Update(Registration with { HasConnectionFence = true });
 

@@ -25,9 +25,6 @@ internal sealed record Registration(string Name)
     /// <summary>The singletons of <c>CreatePerLeadership</c>.</summary>
     public HashSet<Type> PerLeadership { get; private init; } = [];
 
-    /// <summary>Whether <see cref="UnprotectedWrites"/> are refused.</summary>
-    public bool IsStrict { get; init; }
-
     /// <summary>Whether the works have a fence that they call with connections of their own.</summary>
     public bool HasConnectionFence { get; init; }
 

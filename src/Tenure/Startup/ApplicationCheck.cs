@@ -144,8 +144,8 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
     }
 
     /// <summary>
-    /// Returns the jobs whose records may show an owner of these names, because earlier versions store none. One tenant
-    /// of each other set stands for all.
+    /// Returns the jobs whose records may show an owner of these names, because the job sets of earlier versions store none. One
+    /// tenant of each other set stands for all.
     /// </summary>
     private async Task<List<string>> ListJobsAsync(HashSet<string> unowned)
     {

@@ -8,8 +8,8 @@ namespace Microsoft.Extensions.Hosting;
 public static class StartupHostExtensions
 {
     /// <summary>
-    /// Runs the steps of <c>RunAtStartup</c> and <c>ExecuteOnceAtStartup</c> now, and not when the host starts. Call it if the
-    /// code before <c>Run</c>, or the constructor of a hosted service, needs their results.
+    /// Runs the steps of <c>AddTenure</c> now, and not when the host starts. Call it if the code before <c>Run</c>,
+    /// or the constructor of a hosted service, needs their results.
     /// </summary>
     /// <exception cref="Tenure.StartupStepException">A step has failed, or the wait for it has timed out.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled, or the host was stopped, for example by SIGTERM.</exception>

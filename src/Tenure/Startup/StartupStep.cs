@@ -44,7 +44,7 @@ internal abstract class StartupStep
         FencingToken.ThrowIfNotName(Election, nameof(name));
     }
 
-    /// <summary>The registration whose backend and fence the step uses.</summary>
+    /// <summary>The application whose backend and fence the step uses.</summary>
     public string Owner { get; }
 
     public string Name { get; }
@@ -60,8 +60,8 @@ internal abstract class StartupStep
     /// <summary>Returns why the step could never run in this host, or null.</summary>
     public virtual string? FindProblem(HostedElection hosted) => null;
 
-    /// <summary>Returns the fence in the database that the step writes to, as far as that is known.</summary>
-    public virtual IDatabaseFence? FindDatabase(HostedElection hosted) => hosted.RegisteredFences.OfType<IDatabaseFence>().FirstOrDefault();
+    /// <summary>Returns the fence in the database that the steps write to, as far as that is known.</summary>
+    public static IDatabaseFence? FindDatabase(HostedElection hosted) => hosted.RegisteredFences.OfType<IDatabaseFence>().FirstOrDefault();
 
     /// <summary>Reads without a lease, so that a replica with nothing to do waits for nobody.</summary>
     public abstract Task<StepState> ReadAsync(HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken);

@@ -17,7 +17,7 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
     private static readonly TimeSpan LeasePollInterval = TimeSpan.FromSeconds(1);
 
     private readonly ElectionRuntime _runtime = hosted.Election.Runtime;
-    private readonly ApplicationCheck? _check = hosted.Services.GetKeyedService<ApplicationCheck>(step.Owner);
+    private readonly ApplicationCheck _check = hosted.Services.GetRequiredKeyedService<ApplicationCheck>(step.Owner);
     private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile LeaderInfo? _holder;
     private long _remindedAt;
@@ -74,7 +74,7 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         if (hosted.Election.Backend.Capabilities.MissingLease is not { WaitsIfMissing: true }) return;
         while (!_reached.Task.IsCompleted && !over.IsCancellationRequested)
         {
-            if (_check is not { HasPassed: false }) await CreateIfMissingAsync(over).SuppressThrowing();
+            if (_check.HasPassed) await CreateIfMissingAsync(over).SuppressThrowing();
             await Task.WhenAny(_reached.Task, _runtime.DelayAsync(LeasePollInterval, over));
         }
     }
@@ -116,7 +116,7 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
     {
         try
         {
-            using DbConnection? connection = step.FindDatabase(hosted)?.Source.CreateConnection();
+            using DbConnection? connection = StartupStep.FindDatabase(hosted)?.Source.CreateConnection();
             // A fence without a database is that of EF Core's in-memory provider, or of tenants.
             if (connection is null) return hosted.Registration.HasFence ? null : "";
             bool isTemporary = SqlProviders.All.Any(
@@ -167,7 +167,7 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         async Task<StepState> ReadAndCheckAsync(CancellationToken token)
         {
             StepState state = await step.ReadAsync(hosted, reader, token);
-            if (_check is not null) await _check.PassAsync(token);
+            await _check.PassAsync(token);
             return state;
         }
     }
@@ -242,8 +242,8 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         string reason = (candidate.Health.ServiceError, _holder) switch
         {
             ({ } error, _) => $"the backend: {error.Message}",
-            (_, { } holder) => $"'{holder.CandidateId}', which runs it. Check that replica, or pass a longer waitTimeout.",
-            _ => "its turn. Check the backend and the database, or pass a longer waitTimeout.",
+            (_, { } holder) => $"'{holder.CandidateId}', which runs it. Check that replica, or set a longer WaitTimeout.",
+            _ => "its turn. Check the backend and the database, or set a longer WaitTimeout.",
         };
         return new(step, $"this replica has waited {step.WaitTimeout} for {reason}");
     }

@@ -4,28 +4,22 @@ using System.Text;
 
 namespace Tenure.Startup;
 
-/// <summary>Stores the version of a <see cref="DataStep"/> in the table of positions, in the transaction of its effect.</summary>
+/// <summary>Stores the version of a seed in the table of positions, in the transaction of its effect.</summary>
 internal sealed class StepTransaction : IEffect
 {
     // The numbers of a version's row. Only a commit in the middle of the step makes the second one visible.
     private const long NotRun = 0, Running = -1, Done = 1;
 
-    private const string Method = "ExecuteOnceAtStartup";
-
-    private readonly DataStep _step;
+    private readonly StartupStep _step;
     private readonly StepAttempt _attempt;
-    private volatile InvalidOperationException? _refusal;
-    private volatile bool _isWorking;
 
-    public StepTransaction(DataStep step, StepAttempt attempt)
+    public StepTransaction(StartupStep step, StepAttempt attempt)
     {
         _step = step;
         _attempt = attempt;
         Leadership leadership = attempt.Run.Leadership;
         leadership.Token.Host(leadership).Features.GetOrAdd(this);
     }
-
-    public HostedElection Hosted => _attempt.Hosted;
 
     public Features Features { get; } = new();
 
@@ -34,7 +28,7 @@ internal sealed class StepTransaction : IEffect
     /// <summary>From then on, a singleton's loop or context that has inherited the step's leadership is ordinary code.</summary>
     public bool HasSucceeded { get; set; }
 
-    /// <summary>Returns null unless the token is that of a data step.</summary>
+    /// <summary>Returns null unless the token is that of a seed.</summary>
     public static StepTransaction? Of(FencingToken token) => token.Hosted?.Features.Find<StepTransaction>();
 
     public static Task<bool> IsDoneAsync(FenceRow row, string version, CancellationToken cancellationToken) =>
@@ -44,68 +38,25 @@ internal sealed class StepTransaction : IEffect
     public async Task RunAsync(SqlFence fence, DbTransaction transaction, Func<Task> work, CancellationToken cancellationToken)
     {
         FenceRow row = fence.Row(transaction.Connection!, _attempt.Run.Leadership.Token, ownsTransaction: true);
+        FencedTransaction.On(row.Connection)!.IsOfEffect = true;
         PositionRows versions = new(row);
         string kind = KindOf(_step.Version!);
         if (!await TryClaimAsync(versions, transaction, kind, cancellationToken)) return;
         await row.ExecuteAsync(row.Table.Positions.BeginEffect, transaction);
         _attempt.OnRunning();
-        await RunWorkAsync(work);
+        await CaughtErrors.RunAsync(
+            work, error => GuardRefusals.IsRefusal(error) ? "A guard has refused a write of the step. Write in its transaction." : null);
         cancellationToken.ThrowIfCancellationRequested();
-        ThrowIfCannotCommit();
-        await row.RequireIntactAsync(Method, () => versions.EndEffectAsync(transaction, kind, Running, Done, last: null));
+        await row.RequireIntactAsync("SeedAtStartup", () => versions.EndEffectAsync(transaction, kind, Running, Done, last: null));
     }
 
-    public void OnWriteBeside(string writer, bool isRepeatable)
+    public void OnWriteBeside(string writer)
     {
-        if (UnprotectedWrites.AreIntended) return;
-        if (!isRepeatable)
-        {
-            throw Refuse(
-                $"The step writes with an instance of {writer} from another scope, or one that has not joined its transaction",
-                " If an interface of the context gives you a second instance, register it in a way that returns the step's. "
-                + "Data Protection makes a scope to store its first key, so create that key in an earlier RunAtStartup.");
-        }
-
-        // The step's own transaction begins before its work.
-        if (!_isWorking) return;
-        string problem = $"its startup step '{_step.Name}' has a second transaction, with {writer}, which the step's failure "
-            + "does not roll back. Write in the step's transaction. If the write is meant to repeat, use RunAtStartup, and save in it";
-        if (Hosted.WorkServices.Unprotected.Report((_step, writer), problem) is { } refusal) throw _refusal = refusal;
-    }
-
-    /// <summary>Returns the error for a write that could not have one effect. The step fails even if it catches this.</summary>
-    public InvalidOperationException Refuse(string problem, string hint = "") => _refusal = new(
-        $"{problem}, so it could not have one effect. Write only in the transaction of {Method}, or use RunAtStartup if the step "
-        + $"can continue after a crash at any point, and let it save by itself: see docs/library/startup.md.{hint}");
-
-    private async Task RunWorkAsync(Func<Task> work)
-    {
-        _isWorking = true;
-        try
-        {
-            await CaughtErrors.RunAsync(
-                work,
-                error => GuardRefusals.IsRefusal(error) ? "A guard has refused a write of the step. Write in its transaction." : null);
-        }
-        catch (Exception) when (_refusal is not null)
-        {
-            // A library may have wrapped or replaced the refusal, which says more.
-        }
-        finally
-        {
-            _isWorking = false;
-        }
-
-        if (_refusal is { } caught) throw new InvalidOperationException(caught.Message, caught);
-    }
-
-    private void ThrowIfCannotCommit()
-    {
-        if (FindUnsaved?.Invoke() is not { } context) return;
-        throw new InvalidOperationException(
-            $"The step has left changes unsaved in an instance of {context}, so its version is not stored. Only the step's own "
-            + "context is saved when it returns. Register an interface in a way that returns that instance, or let the other "
-            + "context join the transaction and save it. To discard the changes, use AsNoTracking: see docs/library/startup.md.");
+        if (UnprotectedWrites.AreIntended || AtomicTransaction.Of(this) is not { HasCommitted: false }) return;
+        _attempt.Hosted.WorkServices.Unprotected.Warn(
+            (_step, writer),
+            $"its startup step '{_step.Name}' has a second transaction, with {writer}, which the step's failure does not roll back. "
+            + "Write in the step's transaction. If the write is meant to repeat, use RunAtStartup, and save in it");
     }
 
     /// <summary>A kind has 16 characters.</summary>

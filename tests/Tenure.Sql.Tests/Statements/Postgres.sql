@@ -620,7 +620,7 @@ INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, @conte
 
 -- PostgresPositionTables BeginEffect
 DECLARE tenure_tick CURSOR WITH HOLD FOR
-SELECT CAST('The work of ExecuteOnceAsync must not commit' || left(CAST(random() AS text), 0) AS integer)
+SELECT CAST('The work of a tick or a seed must not commit' || left(CAST(random() AS text), 0) AS integer)
 
 -- PostgresPositionTables Create
 DO $$ BEGIN IF has_table_privilege(to_regclass('the_fences_position'), 'INSERT') IS NOT TRUE

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure;
 
-/// <summary>What one election does about the writes of its works that lack a guarantee: it warns, or refuses.</summary>
-internal sealed class UnprotectedWrites(Registration election, ILogger logger)
+/// <summary>Warns of the writes of one election's works that lack a guarantee.</summary>
+internal sealed class UnprotectedWrites(string election, ILogger logger)
 {
     private const long RestartIntervalMilliseconds = 5_000;
 
@@ -22,15 +22,6 @@ internal sealed class UnprotectedWrites(Registration election, ILogger logger)
         set => Intended.Value = value;
     }
 
-    public bool IsStrict => election.IsStrict;
-
-    /// <summary>
-    /// For each job, the last tick that had committed when a write was refused. Its next attempt would find it done, and
-    /// succeed without that write.
-    /// </summary>
-    public ConcurrentDictionary<string, (DateTimeOffset Time, Exception Refusal)> IncompleteTicks { get; } =
-        new(concurrencyLevel: 1, capacity: 0);
-
     /// <summary>Returns true once for each subject of a warning.</summary>
     public bool IsFirst(object subject) => _logged.TryAdd(subject, true);
 
@@ -46,15 +37,6 @@ internal sealed class UnprotectedWrites(Registration election, ILogger logger)
     /// <summary>Logs each subject once.</summary>
     public void Warn(object subject, string problem)
     {
-        if (IsFirst(subject)) logger.WriteNotProtected(election.Name, problem);
-    }
-
-    /// <summary>Logs each subject once, and returns the exception to throw if the election is strict.</summary>
-    public InvalidOperationException? Report(object subject, string problem, Exception? cause = null)
-    {
-        // A refusal is logged too, because the work may catch it.
-        string policy = IsStrict ? "Strict fencing refuses this" : "WithStrictFencing would refuse this";
-        Warn(subject, $"{problem}. {policy}");
-        return IsStrict ? new($"Election '{election.Name}' has strict fencing, and {problem}.", cause) : null;
+        if (IsFirst(subject)) logger.WriteNotProtected(election, problem);
     }
 }

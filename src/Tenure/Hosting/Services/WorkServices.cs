@@ -31,16 +31,13 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
 
     public ILogger Logger { get; } = CreateLogger(host);
 
-    public UnprotectedWrites Unprotected { get; } = new(election, CreateLogger(host));
+    public UnprotectedWrites Unprotected { get; } = new(election.Name, CreateLogger(host));
 
     public FailedWrites FailedWrites => _failedWrites ?? LazyInitializer.EnsureInitialized(ref _failedWrites, () => new(Candidate));
 
     public ILoggerFactory Loggers => host.GetRequiredService<ILoggerFactory>();
 
     public IReadOnlyList<WorkFilter> Filters => election.Filters;
-
-    /// <summary>Whether <c>AddTenure</c> fences the container's connections.</summary>
-    public bool IsOfApplication => election.Application?.HasDatabase == true;
 
     public bool HasBinding => _binding is not null;
 
@@ -107,8 +104,6 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// <summary>Logs what the container keeps from being fenced. Returns why the works could never run, or null.</summary>
     public string? CheckContainer()
     {
-        if (election.IsStrict && !IsFenced)
-            return $"{nameof(LeaderElectionBuilder.WithStrictFencing)} needs a fence. Add FenceDbContext or WithSqlFence.";
         if (!IsDefaultContainer && _binding is not null)
             Logger.ContainerNotFenced(election.Name, host.GetType().DisplayName(), _binding.Name);
         if (election.PerLeadership.FirstOrDefault(type => host.GetServices<IHostedService>().Any(type.IsInstanceOfType)) is { } hosted)
@@ -234,7 +229,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// </summary>
     private string? FindHeldConnection(ServiceNode singleton, Type implementation)
     {
-        return !IsOfApplication ? null : _heldConnections.GetOrAdd(singleton, _ => Holds(implementation, singleton.Key, seen: [])
+        return _binding is null ? null : _heldConnections.GetOrAdd(singleton, _ => Holds(implementation, singleton.Key, seen: [])
             ? $"The singleton {singleton.Type.DisplayName()} has a DbDataSource or a connection, which cannot be fenced for the work of "
                 + $"'{election.Name}': register it with AddScoped, or give it a keyed one if it only reads."
             : null);

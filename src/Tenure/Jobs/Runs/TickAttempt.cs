@@ -5,7 +5,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>
-/// What one run of a hosted job does to its databases. It keeps a cancelled run from committing its tick, and reports
+/// What one run of a hosted job does to its databases. It keeps a cancelled run from committing its tick, and warns of
 /// each write that another attempt would repeat.
 /// </summary>
 internal sealed class TickAttempt : IEffect
@@ -24,10 +24,8 @@ internal sealed class TickAttempt : IEffect
     /// <summary>Who has written while it was unknown whether the run has a transaction for its tick.</summary>
     private readonly HashSet<string> _earlyWriters = [];
 
-    private int _delegates;
     private bool _hasClaimed;
     private bool _hasCommitted;
-    private Exception? _refusal;
 
     private TickAttempt(Tick tick, TickRun run, WorkScope scope, CancellationToken lost)
     {
@@ -36,8 +34,6 @@ internal sealed class TickAttempt : IEffect
         _token = scope.Leadership.Token;
         _unprotected = scope.Services.Unprotected;
         _lost = lost;
-        (DateTimeOffset time, Exception refusal) = _unprotected.IncompleteTicks.GetValueOrDefault(tick.Job);
-        if (time == tick.Time) (_refusal, run.StopsRetries) = (refusal, true);
     }
 
     /// <summary>The run whose work calls. A singleton's constructor is outside the leadership, and so in no run.</summary>
@@ -51,9 +47,6 @@ internal sealed class TickAttempt : IEffect
     public Features Features { get; } = new();
 
     public Func<string?>? FindUnsaved { get; set; }
-
-    /// <summary>Counts the writes that a rollback of the tick's transaction does not undo.</summary>
-    public int WritesBeside { get; private set; }
 
     /// <summary>The job's name without its tenant, so that all tenants share one warning.</summary>
     public string Declaration => _tick.ScheduleName is { } name && _tick.Job.EndsWith(name, StringComparison.Ordinal)
@@ -69,17 +62,17 @@ internal sealed class TickAttempt : IEffect
         OfTicks.AddOrUpdate(tick, attempt);
         scope.BeginCall(attempt);
         if (scope.Services.Filters.Count == 0) await WorkAsync();
-        else await new FilteredCall(scope, attempt, () => attempt.RunInFiltersAsync(WorkAsync), lost).RunAsync();
-        attempt.OnReturned();
+        else await new FilteredCall(scope, attempt, WorkInFiltersAsync, lost).RunAsync();
+        attempt.WarnOfMissingCommit();
         attempt.WarnOfUnsavedChanges();
 
-        async Task WorkAsync()
+        Task WorkAsync() => work(scope.ServiceProvider, tick, scope.Leadership, lost);
+
+        // A filter must also see an exception if the work returns, but has not succeeded.
+        async Task WorkInFiltersAsync()
         {
-            Task working = work(scope.ServiceProvider, tick, scope.Leadership, lost);
-            await working.SuppressThrowing();
-            // A refusal says more than the cancellation that follows it.
-            if (!working.IsFaulted) attempt.ThrowIfRefused();
-            await working;
+            await WorkAsync();
+            if (attempt.Run.IsCancelled) throw ReturnedLate(tick);
         }
     }
 
@@ -93,45 +86,28 @@ internal sealed class TickAttempt : IEffect
         return Current?._tick.Id == tick.Id ? Current : null;
     }
 
-    public void OnWriteBeside(string writer, bool isRepeatable)
+    public void OnWriteBeside(string writer)
     {
         if (UnprotectedWrites.AreIntended) return;
         lock (_gate)
         {
-            WritesBeside++;
-            // A strict election cannot wait to see whether a transaction of the tick follows.
-            if (_hasClaimed || (_unprotected.IsStrict && !isRepeatable && _delegates == 0)) ReportBeside(writer);
+            if (_hasClaimed) WarnOfWriteBeside(writer);
             else _earlyWriters.Add(writer);
         }
     }
 
-    /// <summary>A fenced transaction without a tick declares the job safe to repeat, so its handlers may write while it runs.</summary>
-    public void CountDelegates(int change) => Interlocked.Add(ref _delegates, change);
-
-    /// <summary>Call it for a write that has been reported for another reason, with the refusal if there is one.</summary>
-    public void OnReportedWrite(Exception? refusal, bool followsFailure = false)
-    {
-        lock (_gate)
-        {
-            WritesBeside++;
-            if (refusal is not null) Remember(refusal, followsFailure);
-        }
-    }
-
     /// <summary>Call it before a commit of the tick that would leave out changes of a context in its transaction.</summary>
-    public void OnUnsavedChanges(string context)
-    {
-        string problem = $"commits its tick while {context} has unsaved changes, which no later attempt would save. Call its "
-            + "SaveChangesAsync inside ExecuteOnceAsync, or between ClaimOnceAsync and the commit";
-        lock (_gate) Report((Declaration, context), problem);
-    }
+    public void OnUnsavedChanges(string context) => Warn(
+        context,
+        $"commits its tick while {context} has unsaved changes, which no later attempt would save. Call its SaveChangesAsync "
+        + "between ClaimOnceAsync and the commit");
 
     /// <summary>Call it before the tick is looked up in a database.</summary>
     public void OnClaim()
     {
         lock (_gate)
         {
-            foreach (string writer in _earlyWriters) ReportBeside(writer);
+            foreach (string writer in _earlyWriters) WarnOfWriteBeside(writer);
             _hasClaimed = true;
         }
     }
@@ -153,13 +129,9 @@ internal sealed class TickAttempt : IEffect
         return commit;
     }
 
-    /// <summary>
-    /// Throws if the run was cancelled, or has had a refusal. Work that returns after a cancellation or a caught refusal may have left
-    /// out a part of its effect.
-    /// </summary>
+    /// <summary>Throws if the run was cancelled. Work that returns after a cancellation may have left out a part of its effect.</summary>
     public void ThrowIfCannotCommit()
     {
-        ThrowIfRefused();
         if (_run.IsCancelled)
         {
             throw new OperationCanceledException(
@@ -167,92 +139,50 @@ internal sealed class TickAttempt : IEffect
         }
     }
 
-    public void ThrowIfRefused()
+    private void WarnOfMissingCommit()
     {
-        if (Volatile.Read(ref _refusal) is { } refusal) throw new InvalidOperationException(refusal.Message, refusal);
-    }
-
-    /// <summary>
-    /// Runs the work, and checks its result before the filters see it. A filter must also see an exception if the work returns, but has
-    /// not succeeded.
-    /// </summary>
-    private async Task RunInFiltersAsync(Func<Task> work)
-    {
-        bool commitsInFilter;
-        lock (_gate) commitsInFilter = _outstanding.Count > 0;
-        await work();
-        if (_run.IsCancelled) throw ReturnedLate(_tick);
-        if (!commitsInFilter) OnReturned();
-    }
-
-    /// <summary>Call it when the work has returned without an exception.</summary>
-    private void OnReturned()
-    {
-        ThrowIfRefused();
-        if (_run.IsCancelled) return;
         lock (_gate)
         {
-            if (_outstanding is not [Commit missing, ..]) return;
-            string problem = $"the run of the tick {_tick} has returned, but the tick's transaction has not committed. "
-                + "Await ExecuteOnceAsync and let its exception end the run, or commit after ClaimOnceAsync";
-            if (_unprotected.Report(Declaration, problem, missing.Failure) is { } failure) throw failure;
+            if (_run.IsCancelled || _outstanding.Count == 0) return;
         }
+
+        _unprotected.Warn(
+            Declaration,
+            $"the run of the tick {_tick} has returned, but the tick's transaction has not committed. "
+            + "Let its exception end the run, and commit after ClaimOnceAsync");
     }
 
-    /// <summary>
-    /// Warns if a run that has committed its tick has left changes unsaved. It is too late for a refusal. Until the run's end, a context
-    /// outside the tick's transaction may still be saved.
-    /// </summary>
+    /// <summary>Until the run's end, a context outside the tick's transaction may still be saved.</summary>
     private void WarnOfUnsavedChanges()
     {
         if (!Volatile.Read(ref _hasCommitted) || FindUnsaved?.Invoke() is not { } context) return;
-        _unprotected.Warn(
-            (Declaration, context),
-            $"the job '{_tick.Job}' has committed its tick, and has left changes unsaved in an instance of {context}. "
-            + "ExecuteOnceAsync saves only its own context, so register an interface in a way that returns that instance");
+        Warn(
+            context,
+            $"has committed its tick, and has left changes unsaved in an instance of {context}. Save each context in the tick's "
+            + "transaction, or register an interface in a way that returns the instance that the job saves");
     }
 
-    private void ReportBeside(string writer)
+    private void WarnOfWriteBeside(string writer)
     {
         string fix = (_hasClaimed, _hasCommitted) switch
         {
-            (false, _) => "Write inside ExecuteOnceAsync, or call ClaimOnceAsync first. If the job is safe to repeat, "
-                + "write during ExecuteFencedAsync, or use AddTenure's AddJob, where it saves by itself and is fenced",
-            (true, false) => "Write inside ExecuteOnceAsync with its context, or let this one join with SetDbConnection and "
-                + "UseTransaction, as all scopes do in AddTenure's AddAtomicJob. If the write is meant to repeat, call "
+            (false, _) => "Call ClaimOnceAsync first, or use AddAtomicJob, whose transaction begins before the job",
+            (true, false) => "Write with the context that has called ClaimOnceAsync, or let this one join with SetDbConnection and "
+                + "UseTransaction, as all scopes do in AddAtomicJob. If the write is meant to repeat, call "
                 + "ExecuteFencedAsync inside ExecuteUnfencedAsync",
-            (true, true) => "The tick is already committed. Move the write into ExecuteOnceAsync, or return if ClaimOnceAsync "
+            (true, true) => "The tick is already committed. Write before the commit, and return if ClaimOnceAsync "
                 + "returns false. For bookkeeping, such as marking a message as sent, call ExecuteFencedAsync inside ExecuteUnfencedAsync",
         };
-        Report(
-            (Declaration, writer),
-            $"writes with {writer} outside its tick's transaction, so a retry can repeat or lose that write. {fix}");
+        Warn(writer, $"writes with {writer} outside its tick's transaction, so a retry can repeat or lose that write. {fix}");
     }
 
-    private void Report(object subject, string problem)
-    {
-        if (_unprotected.Report(subject, $"the job '{_tick.Job}' {problem}") is not { } refusal) return;
-        Remember(refusal);
-        throw refusal;
-    }
-
-    /// <summary>Ends the run. Another attempt would repeat its mails and be refused again, unless a failure has led to the write.</summary>
-    private void Remember(Exception refusal, bool followsFailure = false)
-    {
-        followsFailure |= _outstanding.Exists(commit => commit.Failure is not null);
-        if (_refusal is null && !followsFailure) _run.StopsRetries = true;
-        _refusal ??= refusal;
-        if (_hasCommitted) _unprotected.IncompleteTicks[_tick.Job] = (_tick.Time, refusal);
-        _run.Abort("a refusal of strict fencing");
-    }
+    private void Warn(string writer, string problem) => _unprotected.Warn((Declaration, writer), $"the job '{_tick.Job}' {problem}");
 
     /// <summary>The expected end of one transaction of the tick.</summary>
     internal sealed class Commit(TickAttempt attempt, DbConnection connection)
     {
         private readonly (DbConnection, string) _connection = (connection, connection.Database);
         private readonly string _settings = connection.ConnectionString;
-
-        public Exception? Failure { get; set; }
 
         /// <summary>When a driver opens a connection, it removes the password, and may rename and reorder the keys.</summary>
         private HashSet<string> Values => field ??=

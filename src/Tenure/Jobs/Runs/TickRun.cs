@@ -50,8 +50,6 @@ internal sealed class TickRun : IEndPolicy, IDisposable
     public bool IsCancelled =>
         _result is { } result ? result.Status != RunStatus.Succeeded || _isOver : IsInterrupted || AbortReason is not null;
 
-    public bool IsOver => _isOver;
-
     /// <inheritdoc cref="ScheduleRunner.RunsCommands"/>
     public bool IsCommand { get; init; }
 

@@ -22,8 +22,7 @@ internal sealed partial class FenceRow
     {
         if (token.Origin is not { LeadsPerRun: true } || Provider.FindPoolFix(connection) is not { } fix) return;
         string problem = $"The next tick of the job '{scope}' would terminate this connection, even while a request uses it. Write with "
-            + $"{nameof(SqlFence.ExecuteAsync)} or {nameof(SqlFence.ExecuteOnceAsync)}. "
-            + $"To commit by yourself, {fix}";
+            + $"an injected DbConnection or DbDataSource, or with {nameof(SqlFence.ExecuteAsync)}. To commit on this one, {fix}";
         FailedWrites.Report(token, problem);
         throw new NotSupportedException(problem);
     }

@@ -16,7 +16,10 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     private bool _isMarked;
 
     /// <summary>The public method that runs this transaction, for messages.</summary>
-    public virtual string Method => HasTick ? nameof(SqlFence.ExecuteOnceAsync) : nameof(SqlFence.ExecuteAsync);
+    public virtual string Method => nameof(SqlFence.ExecuteAsync);
+
+    /// <summary>Whether the run's tick or the seed's version was looked up in it. Any other transaction could be repeated.</summary>
+    public bool IsOfEffect { get; set; } = tick is not null;
 
     protected FenceRow Row { get; } = fence.Row(connection, token, ownsTransaction: true);
 
@@ -41,7 +44,6 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         Func<DbConnection, DbTransaction, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
         IEffect? effect = token.Hosted?.Features.Find<IEffect>() ?? Attempt;
-        if (!HasTick) effect?.OnWriteBeside(Writer, isRepeatable: true);
         TickAttempt.Commit? commit = HasTick ? Attempt?.Expect(connection) : null;
         try
         {
@@ -57,22 +59,23 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
             state.Working = this;
             // Only an ORM shows whether the work writes.
             if (Writer == nameof(SqlFence)) effect?.Features.Get<UncommittedWrites>().OnWrite(connection);
-            (effect as TickAttempt)?.CountDelegates(1);
             try
             {
                 result = await work(connection, transaction, cancellationToken);
             }
             finally
             {
-                (effect as TickAttempt)?.CountDelegates(-1);
                 state.Working = null;
             }
 
             cancellationToken.ThrowIfCancellationRequested();
             if (connection.State is ConnectionState.Closed or ConnectionState.Broken) throw ConnectionLost();
-            _claim?.ThrowIfCannotCommit();
+            if (!IsOfEffect) effect?.OnWriteBeside(Writer);
+            // The work may have claimed the tick itself.
+            TickClaim? claim = _claim ?? CheckedTransaction.Find(connection, transaction)?.Claim;
+            claim?.ThrowIfCannotCommit();
             await CommitAsync(transaction);
-            _claim?.OnCommitted();
+            claim?.OnCommitted();
             commit?.Confirm();
             return result;
         }
@@ -82,7 +85,6 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
             if (exception is DbException ofDatabase) GuardRefusals.Report(token, ofDatabase);
             // A refused transaction takes the marks, too.
             _isMarked |= exception is FenceRefusedException && !WillClose && On(connection) is null;
-            commit?.Failure = exception;
             _claim?.Abandon();
             if (_claim is not null && _transaction is not null) await _claim.RestoreDatabaseAsync(_transaction);
             throw;
@@ -105,7 +107,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
     protected virtual Task CommitAsync(DbTransaction transaction) => Row.RequireIntactAsync(Method, async () =>
     {
-        await CompleteAsync(transaction, HasTick ? Row.Table.CommitAfterEffect : Row.Table.CommitIfIntact);
+        await (_claim?.CompleteAsync(transaction, Row.Table.CommitAfterEffect) ?? Row.ExecuteAsync(Row.Table.CommitIfIntact, transaction));
         if (Row.Table.CommitIfIntact is null) await transaction.CommitAsync();
         _isMarked = !Row.Table.CommitUnmarks;
         if (!_isMarked) Row.Table.OnUnmarked(connection, token);
@@ -130,10 +132,6 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         ReopenCheck.Stop(connection);
         return _transaction;
     }
-
-    /// <summary>Completes the tick, if there is one, and runs a last statement in the same round trip.</summary>
-    protected Task CompleteAsync(DbTransaction transaction, string? last) =>
-        _claim?.CompleteAsync(transaction, last) ?? Row.ExecuteAsync(last, transaction);
 
     private FenceException ConnectionLost() => new(
         FenceProblem.TransactionAborted,

@@ -74,22 +74,16 @@ public sealed partial class SqlFence
     /// The fence could not check the token, or the transaction ended before the work did
     /// (<see cref="FenceProblem.TransactionAborted"/>).
     /// </exception>
-    public Task<TResult> ExecuteAsync<TResult>(
+    public async Task<TResult> ExecuteAsync<TResult>(
         DbConnection connection, FencingToken token, IsolationLevel isolationLevel,
-        Func<DbConnection, DbTransaction, CancellationToken, Task<TResult>> work, CancellationToken cancellationToken = default) =>
-        ExecuteAsync(connection, token, tick: null, isolationLevel, work, cancellationToken);
-
-    /// <summary>With a tick that is done, it returns the default value, and the work does not run.</summary>
-    private async Task<TResult> ExecuteAsync<TResult>(
-        DbConnection connection, FencingToken token, Tick? tick, IsolationLevel isolationLevel,
-        Func<DbConnection, DbTransaction, CancellationToken, Task<TResult>> work, CancellationToken cancellationToken)
+        Func<DbConnection, DbTransaction, CancellationToken, Task<TResult>> work, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(connection);
         ArgumentNullException.ThrowIfNull(token);
         ArgumentNullException.ThrowIfNull(work);
         connection = WorkConnection.Unwrap(connection);
-        return await new FencedTransaction(this, connection, token, tick, isolationLevel).RunAsync(work, cancellationToken);
+        return await new FencedTransaction(this, connection, token, tick: null, isolationLevel).RunAsync(work, cancellationToken);
     }
 
     private static Func<DbConnection, DbTransaction, CancellationToken, Task<bool>> WithResult(

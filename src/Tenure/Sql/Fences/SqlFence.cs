@@ -157,8 +157,8 @@ public sealed partial class SqlFence
         return IsGroup ? new DataSourceGroupFence(this, dataSource) : new DataSourceFence(this, dataSource);
     }
 
-    /// <summary>Returns the statements that <see cref="ProvisionAsync"/> runs, for a migration tool.</summary>
-    public string ProvisionScript(SqlDialect dialect)
+    /// <summary>Returns the statements that <see cref="ProvisionAsync"/> runs.</summary>
+    internal string ProvisionScript(SqlDialect dialect)
     {
         FenceTable table = SqlProviders.Of(dialect).Fences(_options.Table);
         return $"{table.Provision(FenceRow.KeyOf(Scope, IsGroup))};\n{table.Positions.Create};";

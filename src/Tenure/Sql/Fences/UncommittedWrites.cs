@@ -3,7 +3,7 @@ using System.Data.Common;
 
 namespace Tenure;
 
-/// <summary>The fenced transaction in which a run or a data step has last written. Until its end, no other connection sees that.</summary>
+/// <summary>The fenced transaction in which a run or a seed has last written. Until its end, no other connection sees that.</summary>
 internal sealed class UncommittedWrites
 {
     private volatile Write? _last;

@@ -33,7 +33,7 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
     /// </remarks>
     public override string BeginEffect => """
         DECLARE tenure_tick CURSOR WITH HOLD FOR
-        SELECT CAST('The work of ExecuteOnceAsync must not commit' || left(CAST(random() AS text), 0) AS integer)
+        SELECT CAST('The work of a tick or a seed must not commit' || left(CAST(random() AS text), 0) AS integer)
         """;
 
     public override string RequireEffect => "MOVE 0 IN tenure_tick";

@@ -46,6 +46,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     protected override bool WillClose => true;
 
+    private string Subject => HasTick ? $"The atomic job '{Row.Scope}'" : "A seed";
+
     /// <summary>Returns null unless the run is atomic, and its work has begun.</summary>
     public static AtomicTransaction? Of(IEffect? run) => run?.Features.Find<AtomicTransaction>();
 
@@ -56,7 +58,13 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     public async Task RunAsync(
         Func<Task> work, Func<SqlFence, DbTransaction, Func<Task>, CancellationToken, Task>? storeVersion, CancellationToken lost)
     {
-        if (Provider.IsExperimental) throw Refuse($"run on {Provider.Products[0]}");
+        if (Provider.IsExperimental)
+        {
+            throw new InvalidOperationException($"{Subject} cannot run on {Provider.Products[0]}: register it with " + (HasTick
+                ? "AddJob, and call ClaimOnceAsync in a transaction of its own."
+                : "RunAtStartup, make it safe to repeat, and let it save by itself."));
+        }
+
         try
         {
             PoolerGate? gate = HasTick ? PoolerGate.Of(scope.Services, Connection) : null;
@@ -163,13 +171,13 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     /// <param name="cause">The driver's error.</param>
     public InvalidOperationException Refuse(string action, bool isFinal = true, Exception? cause = null)
     {
-        (string subject, string other) = HasTick ? ($"The atomic job '{Row.Scope}'", "AddJob") : ("A seed", "RunAtStartup");
+        string other = HasTick ? "AddJob" : "RunAtStartup";
         lock (_gate)
         {
             if (_refusal is not null) return new(_refusal.Message, _refusal.InnerException);
             _isRefusalFinal = isFinal;
             return _refusal = new(
-                $"{subject} cannot {action}: change that, or if it is safe to repeat, register it with {other} and let it save by itself.",
+                $"{Subject} cannot {action}: change that, or if it is safe to repeat, register it with {other} and let it save by itself.",
                 cause);
         }
     }
@@ -182,12 +190,16 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     private async Task WorkAsync(Func<Task> work)
     {
-        WorkConnection.EffectOf(scope)!.Features.GetOrAdd(this);
+        IEffect run = WorkConnection.EffectOf(scope)!;
+        run.Features.GetOrAdd(this);
         _isInFlow.Value = true;
         try
         {
             await CaughtErrors.RunAsync(work, Notice);
             ThrowIfRefused();
+            // A tick that commits without its changes would never run again. A lost connection must not end the attempts.
+            if (Connection.State is not (ConnectionState.Closed or ConnectionState.Broken) && run.FindUnsaved?.Invoke() is { } context)
+                throw Refuse($"leave changes unsaved in a {context} that is not its scope's own instance of that class");
             // Without Tenure, the end of its connection would roll back a transaction that the run has left open.
             await Savepoints.RollBackAllAsync();
             await TakeTurnAsync(this, checksFirst: true);

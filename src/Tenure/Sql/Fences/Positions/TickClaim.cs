@@ -111,6 +111,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     {
         if (CheckedTransaction.Find(row.Connection, transaction)?.Claim?.Row.OwnsTransaction == true) throw UsedTwice();
         _positions.HasJoined = true;
+        FencedTransaction.On(row.Connection)?.IsOfEffect = true;
         try
         {
             Outcome outcome = await TryClaimAsync(transaction, cancellationToken);
@@ -348,9 +349,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
 
     private InvalidOperationException UsedTwice() => new(
         $"This run has already used the tick {tick} in this database, so a second transaction for it would be skipped. "
-        + $"Put all of the tick's writes into one call of {nameof(SqlFence.ExecuteOnceAsync)}, "
-        + $"{nameof(SqlFence.BeginOnceAsync)} or {nameof(SqlFence.ClaimOnceAsync)}, which a second context joins with "
-        + "SetDbConnection and UseTransaction, or give each schema or context a table of fences of its own.");
+        + $"Merge them into one call of {nameof(SqlFence.ClaimOnceAsync)}, whose transaction a second context joins with "
+        + "SetDbConnection and UseTransaction, or use AddAtomicJob, or give each schema or context a table of fences of its own.");
 
     private sealed record Replacement(string Kind, long Seen, long Next);
 

@@ -1,30 +1,22 @@
 using System.Data.Common;
+using Tenure.Startup;
 
-namespace Tenure.Startup;
+namespace Tenure.Application;
 
 /// <summary>A step that is one fenced transaction, which also stores its version. The database alone says whether it is done.</summary>
-internal sealed class DataStep(string owner, string name, string version, TimeSpan? waitTimeout)
-    : StartupStep(owner, name, version ?? throw new ArgumentNullException(nameof(version)), waitTimeout)
+internal sealed class SeedStep(
+    HostedApplication application, string name, string version, SeedOptions options, Func<IServiceProvider, CancellationToken, Task> seed)
+    : StartupStep(application.Name, name, version ?? throw new ArgumentNullException(nameof(version)), options.WaitTimeout)
 {
-    /// <summary>Returns the fence in the step's database; null if the owner has none, or if only a work knows its database.</summary>
-    public required Func<HostedElection, IDatabaseFence?> FindFence { get; init; }
-
-    /// <summary>Begins a fenced transaction, calls <see cref="StepTransaction.RunAsync"/> in it, and commits.</summary>
-    public required Func<WorkScope, StepTransaction, CancellationToken, Task> RunAsync { get; init; }
-
-    public override string? FindProblem(HostedElection hosted)
-    {
-        if (hosted.Registration.HasPartitions) return "a group's fence accepts only partitions. Add the step to an election or a job set.";
-        return hosted.Registration.HasFence ? null : "ExecuteOnceAtStartup needs a fence. Add FenceDbContext or WithSqlFence.";
-    }
-
-    public override IDatabaseFence? FindDatabase(HostedElection hosted) => FindFence(hosted);
+    public override string? FindProblem(HostedElection hosted) => hosted.Registration.HasPartitions
+        ? "a group's fence accepts only partitions. Give RunForEachTenant another name than the application's."
+        : null;
 
     public override async Task<StepState> ReadAsync(HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken)
     {
         try
         {
-            return FindFence(hosted) is { } database ? await database.UseAsync(ReadRowsAsync, cancellationToken) : default;
+            return FindDatabase(hosted) is { } database ? await database.UseAsync(ReadRowsAsync, cancellationToken) : default;
         }
         catch (Exception exception) when (exception is DbException or FenceException)
         {
@@ -47,7 +39,9 @@ internal sealed class DataStep(string owner, string name, string version, TimeSp
         attempt.Run.Leadership.Admit(new TokenOrigin(Owner, LeadsPerRun: true));
         StepTransaction transaction = new(this, attempt);
         WorkOutcome outcome = await attempt.Run.ExecuteAsync(
-            attempt.Hosted.WorkServices, (scope, lost) => RunAsync(scope, transaction, lost));
+            attempt.Hosted.WorkServices,
+            (scope, lost) => application.Database.RunAtomicAsync(
+                scope, tick: null, transaction, () => seed(scope.ServiceProvider, lost), lost));
         transaction.HasSucceeded = outcome is WorkOutcome.Returned;
         return outcome;
     }

@@ -1,15 +1,24 @@
+using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
+using Tenure.Startup;
 
-namespace Tenure.Startup;
+namespace Tenure.Application;
 
-/// <summary>A step that may do anything, such as creating the fence. Its version is stored in a record, after it has returned.</summary>
+/// <summary>
+/// A step that may do anything. It may be the one to create the application's database, in which its own lease is. Its version is
+/// stored in a record, after it has returned.
+/// </summary>
 internal class UnfencedStep(
-    string owner, string name, string? version, TimeSpan? waitTimeout, Func<IServiceProvider, CancellationToken, Task> step)
-    : StartupStep(owner, name, version, waitTimeout)
+    HostedApplication application, string name, StartupStepOptions options, Func<IServiceProvider, CancellationToken, Task> step)
+    : StartupStep(application.Name, name, options.Version, options.WaitTimeout)
 {
-    public override async Task<StepState> ReadAsync(
-        HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken) =>
-        new(Version is not null && await new VersionRecord(candidate).HasAsync(Version, cancellationToken));
+    protected HostedApplication Application => application;
+
+    public override async Task<StepState> ReadAsync(HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken)
+    {
+        await application.Database.CreateIfMissingAsync(hosted.Services, cancellationToken);
+        return new(Version is not null && await new VersionRecord(candidate).HasAsync(Version, cancellationToken));
+    }
 
     public override Task<WorkOutcome> ExecuteAsync(StepAttempt attempt) => attempt.Run.ExecuteAsync(async lost =>
     {
@@ -31,6 +40,14 @@ internal class UnfencedStep(
         }
     });
 
+    /// <summary>This replica has connected before the step, which may have added an enum or an extension, here or on another.</summary>
+    public override async Task OnSucceededAsync(HostedElection hosted, CancellationToken cancellationToken)
+    {
+        await using AsyncServiceScope scope = hosted.Services.CreateAsyncScope();
+        foreach ((SqlProvider provider, DbConnection connection) in application.Database.ConnectionsIn(scope.ServiceProvider))
+            await provider.ReloadTypesAsync(connection, cancellationToken);
+    }
+
     /// <summary>
     /// Runs the step in a scope of the host, outside any leadership. The singletons and loops that a step creates outlive it, so they
     /// must not inherit its leadership.
@@ -42,6 +59,6 @@ internal class UnfencedStep(
         await using AsyncServiceScope scope = host.CreateAsyncScope();
         await CaughtErrors.RunAsync(
             () => step(scope.ServiceProvider, lost),
-            error => GuardRefusals.IsRefusal(error) ? "RunAtStartup has no token for a guarded table. Use ExecuteOnceAtStartup." : null);
+            error => GuardRefusals.IsRefusal(error) ? "RunAtStartup has no token for a guarded table. Use SeedAtStartup." : null);
     }
 }
