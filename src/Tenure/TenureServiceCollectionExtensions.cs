@@ -3,8 +3,8 @@ using Tenure.Application;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds an application's jobs, hosted services and startup steps to a host.</summary>
-public static class TenureServiceCollectionExtensions
+/// <summary>Adds applications, elections and fences to a host.</summary>
+public static partial class TenureServiceCollectionExtensions
 {
     /// <summary>
     /// Adds the elections, the fences, their tables and the diagnostics of an application, in the database of the container's

@@ -57,7 +57,7 @@ internal sealed class HostedApplication : IApplication
         if (found is not null) return found;
         HostedApplication created = new(services, name, addElection);
         services.AddSingleton(created);
-        services.TryAddTransient(SqlLeaderElectionBuilderExtensions.Resolve);
+        services.TryAddTransient(LeaderElectionBuilderExtensions.ResolveSqlFence);
         services.TryAddTransient(CreateConnection);
         return created;
     }

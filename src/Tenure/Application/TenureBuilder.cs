@@ -65,7 +65,7 @@ public sealed partial class TenureBuilder
     public TenureBuilder RunWhileLeader<[DynamicallyAccessedMembers(PublicConstructors)] T>(string name)
         where T : class, IHostedService
     {
-        HostedServiceLeaderElectionBuilderExtensions.RunWhileLeader<T>(Leader(name));
+        LeaderElectionBuilderExtensions.RunWhileLeader<T>(Leader(name));
         return this;
     }
 

@@ -4,7 +4,7 @@ using Tenure;
 namespace Microsoft.Extensions.DependencyInjection;
 
 /// <summary>Adds health checks of elections.</summary>
-public static class LeaderElectionHealthChecksBuilderExtensions
+public static partial class LeaderElectionHealthChecksBuilderExtensions
 {
     /// <summary>
     /// Replaces the check of an election, a group or an application's jobs, to give it a name, a status or tags. The check is healthy

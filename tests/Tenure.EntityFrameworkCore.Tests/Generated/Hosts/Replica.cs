@@ -99,7 +99,7 @@ internal sealed class Replica(Trial trial, bool isSuccessor)
         {
             WorkKind.Leader => AddElection(services, Lane.Election).RunWhileLeader<Work<T>>(),
             WorkKind.HostedService =>
-                HostedServiceLeaderElectionBuilderExtensions.RunWhileLeader<Work<T>>(AddElection(services, Lane.Election)),
+                LeaderElectionBuilderExtensions.RunWhileLeader<Work<T>>(AddElection(services, Lane.Election)),
             WorkKind.Group => AddElection(services, Lane.Group).RunForEachPartition<Work<T>>(1, group => group.SettleTime = TimeSpan.Zero),
             _ => (object)services.AddTenure<Ledger>(Lane.Election)
                 .ConfigureElections(election => election.Configure(ConfigureCandidate))

@@ -2,8 +2,8 @@ using Tenure;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Prepares an application's services for unit tests of its jobs and works.</summary>
-public static class WorkTesterServiceCollectionExtensions
+// Prepares an application's services for unit tests of its jobs and works.
+public static partial class TenureServiceCollectionExtensions
 {
     /// <summary>
     /// Adds a <see cref="WorkTester"/>, and moves all elections to memory. A host with these services still takes its startup

@@ -4,8 +4,8 @@ using Tenure;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Runs existing hosted services on the leader only.</summary>
-public static class HostedServiceLeaderElectionBuilderExtensions
+// Runs existing hosted services on the leader only.
+public static partial class LeaderElectionBuilderExtensions
 {
     /// <summary>
     /// Runs a <see cref="BackgroundService"/> or another <see cref="IHostedService"/> only while this host leads. Use it in

@@ -4,8 +4,8 @@ using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds filters around the runs of a job set, a group or an election.</summary>
-public static class RunFilterLeaderElectionBuilderExtensions
+// Adds filters around the runs of a job set, a group or an election.
+public static partial class LeaderElectionBuilderExtensions
 {
     /// <summary>
     /// Adds a filter around each run of this builder's jobs or works, also of those that were added before. The first filter is
@@ -14,7 +14,7 @@ public static class RunFilterLeaderElectionBuilderExtensions
     /// <typeparam name="TFilter">Each run gets a new object from its scope, when the filter before it calls <c>next</c>.</typeparam>
     public static LeaderElectionBuilder AddRunFilter<[DynamicallyAccessedMembers(PublicConstructors)] TFilter>(
         this LeaderElectionBuilder builder)
-        where TFilter : class, IRunFilter => Add(
+        where TFilter : class, IRunFilter => AddFilter(
         builder,
         (context, next) => WorkActivator.Get<TFilter>(context.Services).InvokeAsync(context, next),
         hosted => WorkActivator.MissingService<TFilter>(hosted.Services));
@@ -23,9 +23,9 @@ public static class RunFilterLeaderElectionBuilderExtensions
     /// <param name="builder">The election or the group.</param>
     /// <param name="filter">Works like <see cref="IRunFilter.InvokeAsync"/>.</param>
     public static LeaderElectionBuilder AddRunFilter(
-        this LeaderElectionBuilder builder, Func<RunFilterContext, RunFilterDelegate, Task> filter) => Add(builder, filter, problem: null);
+        this LeaderElectionBuilder builder, Func<RunFilterContext, RunFilterDelegate, Task> filter) => AddFilter(builder, filter, problem: null);
 
-    private static LeaderElectionBuilder Add(
+    private static LeaderElectionBuilder AddFilter(
         LeaderElectionBuilder builder, Func<RunFilterContext, RunFilterDelegate, Task> filter, Func<HostedElection, string?>? problem)
     {
         ArgumentNullException.ThrowIfNull(builder);

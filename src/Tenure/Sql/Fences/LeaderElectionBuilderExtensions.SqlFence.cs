@@ -5,8 +5,8 @@ using Tenure.Jobs;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds a fence in a SQL database to an election of a host.</summary>
-public static class SqlLeaderElectionBuilderExtensions
+// Adds a fence in a SQL database to an election of a host.
+public static partial class LeaderElectionBuilderExtensions
 {
     /// <summary>Registers the election's <see cref="SqlFence"/>, in the database of the container's <see cref="DbDataSource"/>.</summary>
     /// <inheritdoc cref="WithSqlFence(LeaderElectionBuilder, Func{IServiceProvider, DbDataSource}, SqlFenceOptions)"/>
@@ -42,14 +42,14 @@ public static class SqlLeaderElectionBuilderExtensions
         Lazy<SqlFence> fence = new(() => builder.IsGroup ? SqlFence.ForGroup(name, options) : ofElection);
         builder.Services.AddKeyedSingleton(name, (_, _) => fence.Value);
         builder.Services.AddSingleton(_ => fence.Value.Dumps);
-        builder.Services.TryAddTransient(Resolve);
+        builder.Services.TryAddTransient(ResolveSqlFence);
         builder.OnConnectionFence();
         if (options?.PerTenant == true) return builder.WithFence(_ => fence.Value.WithoutDatabase());
         return builder.WithFence(services => fence.Value.Over(dataSource(services) ?? throw new InvalidOperationException(
             $"Election '{name}': the function given to {nameof(WithSqlFence)} returned null.")));
     }
 
-    internal static SqlFence Resolve(IServiceProvider services)
+    internal static SqlFence ResolveSqlFence(IServiceProvider services)
     {
         // A singleton is created outside the leadership of the work that needs it.
         if ((Leadership.Current ?? Leadership.Replaced)?.Token is { } token)

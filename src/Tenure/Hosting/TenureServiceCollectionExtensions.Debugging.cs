@@ -3,8 +3,8 @@ using Tenure;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Prepares a host for a debugger.</summary>
-public static class TenureDebuggingServiceCollectionExtensions
+// Prepares a host for a debugger.
+public static partial class TenureServiceCollectionExtensions
 {
     /// <summary>
     /// Lets all leader work, jobs, groups and startup steps of this host survive ten minutes at a breakpoint. If the debugger

@@ -6,8 +6,8 @@ using Tenure.Records;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Puts elections in any store that has versioned records (<see cref="IVersionedObject"/>).</summary>
-public static class RecordLeaderElectionBuilderExtensions
+// Puts elections in any store that has versioned records.
+public static partial class LeaderElectionBuilderExtensions
 {
     /// <summary>
     /// Uses a record for the election.

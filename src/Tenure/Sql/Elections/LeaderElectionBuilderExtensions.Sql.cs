@@ -6,8 +6,8 @@ using Tenure.Sql;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Puts elections on MySQL, MariaDB, SQLite or SQL Server, with the application's own driver.</summary>
-public static class SqlElectionBuilderExtensions
+// Puts elections on MySQL, MariaDB, SQLite or SQL Server, with the application's own driver.
+public static partial class LeaderElectionBuilderExtensions
 {
     /// <summary>
     /// Uses the application's database: that of the <see cref="DbDataSource"/> in the container, or else of its only keyed data
@@ -17,7 +17,7 @@ public static class SqlElectionBuilderExtensions
     /// <param name="configure">Sets the table, and how the candidate uses it.</param>
     public static LeaderElectionBuilder UseSql(
         this LeaderElectionBuilder builder, Action<SqlElectionOptions>? configure = null) =>
-        builder.UseRegistered(
+        builder.UseRegisteredSql(
             clients => clients.OnlyDatabase<DbDataSource>(nameof(UseSql)) ?? throw new UnknownClientException(
                 $"{nameof(UseSql)} found no {nameof(DbDataSource)} or DbContext in the container. Register one with "
                 + "AddSingleton<DbDataSource>, AddMySqlDataSource or AddDbContext, or pass a function that creates a connection"),
@@ -31,7 +31,7 @@ public static class SqlElectionBuilderExtensions
         this LeaderElectionBuilder builder, string connectionName, Action<SqlElectionOptions>? configure = null)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(connectionName);
-        return builder.UseRegistered(
+        return builder.UseRegisteredSql(
             clients => clients.Keyed<DbDataSource>(connectionName)
                 ?? throw clients.Missing<DbDataSource>(connectionName, orConnectionString: false),
             configure);
@@ -43,7 +43,7 @@ public static class SqlElectionBuilderExtensions
     /// <param name="configure">Sets the table, and how the candidate uses it.</param>
     public static LeaderElectionBuilder UseSql<TContext>(this LeaderElectionBuilder builder, Action<SqlElectionOptions>? configure = null)
         where TContext : class, IAsyncDisposable =>
-        builder.UseRegistered(clients => clients.DatabaseOf(typeof(TContext)), configure);
+        builder.UseRegisteredSql(clients => clients.DatabaseOf(typeof(TContext)), configure);
 
     /// <summary>Uses the application's database, with options from a configuration.</summary>
     /// <param name="builder">The election.</param>
@@ -74,7 +74,7 @@ public static class SqlElectionBuilderExtensions
         Action<SqlElectionOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(dataSource);
-        return builder.Register(
+        return builder.RegisterSql(
             services => ReservedConnection.Of(dataSource(services) ?? throw new InvalidOperationException(
                 $"Election '{builder.Name}': the function given to {nameof(UseSql)} returned null.")),
             configure);
@@ -90,14 +90,14 @@ public static class SqlElectionBuilderExtensions
         Action<SqlElectionOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(createConnection);
-        return builder.Register(_ => ReservedConnection.Of(createConnection), configure);
+        return builder.RegisterSql(_ => ReservedConnection.Of(createConnection), configure);
     }
 
-    private static LeaderElectionBuilder UseRegistered(
+    private static LeaderElectionBuilder UseRegisteredSql(
         this LeaderElectionBuilder builder, Func<ApplicationClients, DbDataSource> find, Action<SqlElectionOptions>? configure) =>
         builder.UseSql(services => ApplicationClients.Find(services, builder.Name, find), configure);
 
-    private static LeaderElectionBuilder Register(
+    private static LeaderElectionBuilder RegisterSql(
         this LeaderElectionBuilder builder,
         Func<IServiceProvider, ReservedConnection> connection,
         Action<SqlElectionOptions>? configure)

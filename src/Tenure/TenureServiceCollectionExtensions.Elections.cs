@@ -11,8 +11,8 @@ using Tenure.Replicas;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds leader elections and fences to a host.</summary>
-public static class LeaderElectionServiceCollectionExtensions
+// Adds leader elections and fences to a host.
+public static partial class TenureServiceCollectionExtensions
 {
     /// <summary>
     /// The elections without a configured service. The process logs each of them once, even if it has several hosts.

@@ -4,8 +4,8 @@ using Tenure.Groups;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds the readiness check of a group.</summary>
-public static class GroupHealthChecksBuilderExtensions
+// Adds the readiness check of a group.
+public static partial class LeaderElectionHealthChecksBuilderExtensions
 {
     /// <summary>
     /// Adds a check for a readiness probe. It is unhealthy until this host has joined the group, drained or not, or

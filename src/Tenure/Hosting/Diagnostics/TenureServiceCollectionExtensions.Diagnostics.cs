@@ -5,8 +5,8 @@ using Tenure;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Connects Tenure to the health checks and the telemetry of a host.</summary>
-public static class TenureDiagnosticsServiceCollectionExtensions
+// Connects Tenure to the health checks and the telemetry of a host.
+public static partial class TenureServiceCollectionExtensions
 {
     /// <summary>
     /// Adds a health check for each election, job set and group of this host, and enables Tenure's meter and trace source in

@@ -3,8 +3,8 @@ using Tenure;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Lets the processes of this machine hold elections without a server.</summary>
-public static class LocalLeaderElectionBuilderExtensions
+/// <summary>Adds the backends, fences, filters and kinds of work of the package Tenure to an election.</summary>
+public static partial class LeaderElectionBuilderExtensions
 {
     /// <summary>Keeps the election in this directory of this machine, or by default in the user's own directory.</summary>
     public static LeaderElectionBuilder UseLocal(this LeaderElectionBuilder builder, string? directory = null) =>

@@ -1,23 +1,11 @@
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Tenure;
 using Tenure.InMemory;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Puts elections into the memory of this process.</summary>
-public static class InMemoryLeaderElectionBuilderExtensions
+// Moves the elections of a host under test to memory.
+public static partial class TenureServiceCollectionExtensions
 {
-    /// <summary>
-    /// Keeps the election in memory. It uses the container's <see cref="InMemoryElections"/>. If the container has
-    /// none, all such elections of the container share a new one, whose leases follow the container's <see cref="TimeProvider"/>.
-    /// </summary>
-    public static LeaderElectionBuilder UseInMemory(this LeaderElectionBuilder builder)
-    {
-        builder.Services.TryAddSingleton(provider => new InMemoryElections(provider.GetService<TimeProvider>()));
-        return builder.UseBuiltInBackend((provider, context) =>
-            new InMemoryElectionBackend(provider.GetRequiredService<InMemoryElections>().Of(context.Name), context.Options));
-    }
-
     /// <summary>
     /// Moves all elections of the host to memory, whatever backend they name. Call it in a test, before or after
     /// the application's own registrations. The services' settings are not read, so they may be missing.

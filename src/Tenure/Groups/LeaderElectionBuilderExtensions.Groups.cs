@@ -6,8 +6,8 @@ using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Makes an election a group. The election's name is the group's, and it has no other work.</summary>
-public static class GroupLeaderElectionBuilderExtensions
+// Makes an election a group. The election's name is the group's, and it has no other work.
+public static partial class LeaderElectionBuilderExtensions
 {
     /// <summary>
     /// Spreads numbered partitions evenly over the members, and runs the work once for each partition that this member owns.
