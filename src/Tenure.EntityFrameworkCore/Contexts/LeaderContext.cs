@@ -43,7 +43,8 @@ internal sealed partial class LeaderContext(
         if (AtomicTransaction.Of(leader?.Effect ?? ContextState.Find(context)?.Effect) is { IsOpen: true } atomic)
             throw atomic.Refuse($"call {method}");
         return leader ?? throw new InvalidOperationException(
-            $"{name} is not fenced here. Call {method} in the leader work of an election with FenceDbContext<{name}>().");
+            $"{name} is not fenced here. Call {method} in a job or a work of AddTenure<{name}>, or of an election with "
+            + $"FenceDbContext<{name}>().");
     }
 
     /// <summary>Refuses what is known to be wrong without a round trip. Only the database's check makes a write safe.</summary>

@@ -22,8 +22,8 @@ internal sealed class GuardConvention(IDbContextOptions options, IDatabaseProvid
     {
         if (model[Present] is not null) return;
         throw new InvalidOperationException(
-            $"{declaration}, but this context could not create {result}. Call FenceDbContext on the "
-            + "election, or UseTableGuards() on options without it, as in a design-time factory or a test. "
+            $"{declaration}, but this context could not create {result}. Call AddTenure<TContext> or "
+            + "FenceDbContext, or UseTableGuards() on options without them, as in a design-time factory or a test. "
             + "It adds Tenure's SQL to migrations, so a model without guards needs it too.");
     }
 

@@ -2,7 +2,7 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Simulator.Schedules;
 
-/// <summary>A model of the user's database with <c>BeginOnceAsync</c>: a fence, a position and a commit history.</summary>
+/// <summary>A model of the user's database in an atomic job: a fence, a position and a commit history.</summary>
 internal sealed class OnceResource
 {
     private readonly List<long> _effects = [];

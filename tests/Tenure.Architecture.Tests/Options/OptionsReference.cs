@@ -11,7 +11,7 @@ internal static class OptionsReference
     private static readonly (string Name, string Class, string Comment)[] Sections =
     [
         ("Election", "LeaderElectionOptions", "How a candidate takes part. It is the same for all services."),
-        ("Schedule", "ScheduleOptions", "RunOnSchedule, or one job in the section of ConfigureJobs"),
+        ("Schedule", "ScheduleOptions", "one job in the section of ConfigureJobs"),
         ("Etcd", "EtcdOptions", "UseEtcd, in the package Tenure.Etcd: etcd, or a cluster of `tenure serve`."),
         ("Consul", "ConsulOptions", "UseConsul, in the package Tenure.Consul"),
         ("ZooKeeper", "ZooKeeperOptions", "UseZooKeeper, in the package Tenure.ZooKeeper"),

@@ -24,7 +24,7 @@ const runAgain = (job, tick, label) => onJob(job, "run-again", label, `The tick 
 
 const runPastTick = (job, tick) => ({
   ...onJob(job, "run-again", "Run a past tick",
-    "The tick runs with its own time. If ExecuteOnceAsync has committed it, that transaction is skipped. "
+    "The tick runs with its own time. If an atomic job or a claim has committed it, that transaction is skipped. "
     + "Anything else happens again, also what another scheduler did before this job existed."),
   field: { name: "tick", label: "Its time, such as 2027-01-31T02:30:00+01:00", value: tick ?? "" },
 });

@@ -16,8 +16,8 @@ internal static partial class WorkServiceLogMessages
 
     [LoggerMessage(289, LogLevel.Warning,
         "Election '{Election}': the work uses the host's {Client}, whose commands are not fenced. A former leader's writes can land, and "
-        + "its locks can block the next leader. Write and lock on the context's connection inside ExecuteFencedAsync, or add WithSqlFence "
-        + "and call SqlFence.ExecuteAsync. In the work of AddTenure, inject DbDataSource or DbConnection without a key, which are fenced")]
+        + "its locks can block the next leader. With AddTenure, inject DbDataSource or DbConnection without a key, which are fenced. "
+        + "With AddLeaderElection, use the context's connection inside ExecuteFencedAsync, or add WithSqlFence")]
     public static partial void DataSourceNotFenced(this ILogger logger, string election, string client);
 
     [LoggerMessage(290, LogLevel.Warning, "Election '{Election}': {Problem}")]
