@@ -8,6 +8,6 @@ internal sealed class HostedToken(Leadership leadership)
     /// <summary>Null if nothing else refers to it any more.</summary>
     public Leadership? Leadership => _leadership.TryGetTarget(out Leadership? alive) ? alive : null;
 
-    /// <summary>The services of the token's works, and the data step that it was won for.</summary>
+    /// <summary>The services of the token's works, and the seed that it was won for.</summary>
     public Features Features { get; } = new();
 }

@@ -23,7 +23,8 @@ public static partial class LeaderElectionBuilderExtensions
     /// <param name="builder">The election or the group.</param>
     /// <param name="filter">Works like <see cref="IRunFilter.InvokeAsync"/>.</param>
     public static LeaderElectionBuilder AddRunFilter(
-        this LeaderElectionBuilder builder, Func<RunFilterContext, RunFilterDelegate, Task> filter) => AddFilter(builder, filter, problem: null);
+        this LeaderElectionBuilder builder, Func<RunFilterContext, RunFilterDelegate, Task> filter) =>
+        AddFilter(builder, filter, problem: null);
 
     private static LeaderElectionBuilder AddFilter(
         LeaderElectionBuilder builder, Func<RunFilterContext, RunFilterDelegate, Task> filter, Func<HostedElection, string?>? problem)

@@ -53,7 +53,7 @@ internal sealed class MachineLock(string path, InMemoryElections owner, SafeFile
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // Elections in memory need no writable folder. A data step has one effect also without the lock.
+            // Elections in memory need no writable folder. A seed has one effect also without the lock.
             return exception is not IOException failure || !FileInUse.IsCauseOf(failure);
         }
     }

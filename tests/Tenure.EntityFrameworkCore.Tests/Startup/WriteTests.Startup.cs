@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-// The data steps of a host's startup.
+// The seeds of a host's startup.
 public abstract partial class WriteTests<TDatabase>
 {
     /// <summary>Each host has new elections in memory, as after a move: only the database knows the versions and the tokens.</summary>
