@@ -73,7 +73,8 @@ public sealed class PageTests(Browser browser)
         await using Replica replica = await Replica.StartAsync(builder => builder.Services
             .AddShop(election => election.UseRecords((_, name) => store.Open(name)))
             .UseTenants<IServiceProvider>((_, _) => Task.FromResult(Enumerable.Range(0, 10_000).Select(number => $"t{number:0000}")))
-            .AddTenantJob<IServiceProvider>("statement", LeapDay, (_, _, _) => throw new FormatException())
+            .AddTenantJob<IServiceProvider>(
+                "statement", LeapDay, (_, _, _) => throw new FormatException(), job => job.KeepErrorMessages = false)
             .UseTenantSchedules<IServiceProvider>("statement", (_, _) => Task.FromResult(schedules)));
         await Eventually.IsTrueAsync("the jobs are stored", () => store.Writes >= 10_000);
         await replica.Jobs.GetJob("statement", "t9000").RunNowAsync();
