@@ -11,7 +11,7 @@ internal static class OptionsReference
     private static readonly (string Name, string Class, string Comment)[] Sections =
     [
         ("Election", "LeaderElectionOptions", "How a candidate takes part. It is the same for all services."),
-        ("Schedule", "ScheduleOptions", "one job in the section of ConfigureJobs"),
+        ("Schedule", "ScheduleOptions", "One job in the section of ConfigureJobs"),
         ("Etcd", "EtcdOptions", "UseEtcd, in the package Tenure.Etcd: etcd, or a cluster of `tenure serve`."),
         ("Consul", "ConsulOptions", "UseConsul, in the package Tenure.Consul"),
         ("ZooKeeper", "ZooKeeperOptions", "UseZooKeeper, in the package Tenure.ZooKeeper"),
@@ -80,6 +80,8 @@ internal static class OptionsReference
         string meaning = declarer == options.Name
             ? options.SummaryOf(option) + Choices(options, option)
             : $"See [`{declarer}`](#{declarer.ToLowerInvariant()}).";
+        // The editor needs the default in the summary, but here it has a column.
+        if (shown.Length > 0) meaning = Regex.Replace(meaning, @"; by default [\w`]+( \w+)?(?=\.( |$))", "");
         return $"| `{option}` | {shown}| {meaning} |\n";
     }
 

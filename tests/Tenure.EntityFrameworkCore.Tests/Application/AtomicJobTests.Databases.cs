@@ -60,8 +60,8 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
     public async Task A_tick_that_changes_its_search_path_has_one_effect(string command)
     {
         await using AtomicHost host = new(Database);
-        await host.StartAsync(job => job.Shop.Database.ExecuteSqlRawAsync(
-            command + " search_path = acme; INSERT INTO public.orders (text) VALUES ('tick')"));
+        string text = $"{command} search_path = acme; INSERT INTO public.orders (text) VALUES ('tick')";
+        await host.StartAsync(job => job.Shop.Database.ExecuteSqlRawAsync(text));
         Tick tick = new(host.Name, DateTimeOffset.UtcNow.AddMinutes(-1));
 
         await host.Tester.RunJobAsync(tick);
