@@ -7,7 +7,7 @@ namespace Tenure.Sql.Tests;
 public sealed class SqlServerRefusalTests
 {
     [Fact]
-    public async Task An_atomic_job_is_told_to_claim_its_tick()
+    public async Task An_atomic_job_is_advised_to_claim_its_tick()
     {
         using IHost host = Build(shop => shop.AddAtomicJob<IServiceProvider>("bill", Schedule.Never, (_, _) => Task.CompletedTask));
 
@@ -16,7 +16,7 @@ public sealed class SqlServerRefusalTests
     }
 
     [Fact]
-    public async Task A_seed_is_told_to_be_an_ordinary_step()
+    public async Task A_seed_is_advised_to_be_an_ordinary_step()
     {
         using IHost host = Build(shop => shop.SeedAtStartup<IServiceProvider>("seed", "1", (_, _) => Task.CompletedTask));
 
