@@ -74,7 +74,7 @@ public abstract partial class WriteTests<TDatabase>
         await using Leader leader = await Leader.StartAsync(database);
 
         (await Should.ThrowAsync<InvalidOperationException>(leader.InRequestAsync(shop => shop.Database.ClaimOnceAsync(TickOf(leader, 1)))))
-            .Message.ShouldContain("Call ClaimOnceAsync in the leader work");
+            .Message.ShouldContain("Call ClaimOnceAsync in a job or a work");
         await leader.InWorkAsync(async shop =>
         {
             (await Should.ThrowAsync<ArgumentException>(() => shop.Database.ClaimOnceAsync(new Tick("other", default))))

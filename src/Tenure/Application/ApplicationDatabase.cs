@@ -16,7 +16,8 @@ internal class ApplicationDatabase(string application)
         application,
         clients => clients.Keyed<DbDataSource>(key: null) ?? throw new UnknownClientException(
             "AddTenure found no DbDataSource in the container. Register one, as with AddNpgsqlDataSource, or name a DbContext with "
-            + "AddTenure<TContext>. Without a SQL database, call WithoutDatabase, or use AddLeaderElection for one election"));
+            + "AddTenure<TContext>. Without a SQL database, call WithoutDatabase with your backend, as in "
+            + "WithoutDatabase(election => election.UseRedis(...)), or use AddLeaderElection for one election"));
 
     /// <summary>Returns the database of the default backend; null if a test has replaced it with one without connections.</summary>
     public virtual DbDataSource? SourceOfElections(IServiceProvider host) => SourceIn(host);

@@ -53,7 +53,8 @@ public sealed record Schedule(string Expression, string? TimeZone = null)
         long last = Math.Max(0, after?.ToUnixTimeMilliseconds() ?? Timetable.Now(TimeProvider.System));
         while (ticks.Count < count && timetable.NextAfter(last) is { } next)
         {
-            ticks.Add(TimeZoneInfo.ConvertTime(DateTimeOffset.FromUnixTimeMilliseconds(next), zone));
+            long minutes = ZoneFile.OffsetsOf(zone)(next) / TimeSpan.MillisecondsPerMinute;
+            ticks.Add(DateTimeOffset.FromUnixTimeMilliseconds(next).ToOffset(TimeSpan.FromMinutes(minutes)));
             last = next;
         }
 

@@ -78,7 +78,7 @@ public sealed class ScheduledJob
     /// has read it.
     /// </summary>
     /// <exception cref="FormatException">This job's schedule is not valid, so the last valid one stays in use.</exception>
-    /// <exception cref="InvalidOperationException">This host could not read the schedules, or the job is not from a job set.</exception>
+    /// <exception cref="InvalidOperationException">This host could not read the schedule, or has no such job.</exception>
     public Task RefreshAsync(CancellationToken cancellationToken = default) => Refresh?.Invoke(cancellationToken)
         ?? throw new InvalidOperationException($"Job '{Name}': to refresh its schedule, open it with JobSet.GetJob.");
 

@@ -139,6 +139,20 @@ public sealed class EditedScheduleTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_job_s_refresh_ignores_the_sources_of_others_and_refuses_an_unknown_name()
+    {
+        _isDown = true;
+        await StartStatementsAsync(
+            tenure => tenure.UseSchedule<Shop>("report", ReadAsync).AddJob<Shop>("report", "@daily", Shop.RecordAsync));
+
+        await _shop.Jobs.GetJob("statement", "acme").RefreshAsync();
+
+        (await Should.ThrowAsync<InvalidOperationException>(() => Report.RefreshAsync())).Message.ShouldContain("the source of 'report'");
+        foreach (ScheduledJob unknown in new[] { _shop.Jobs.GetJob("Report"), _shop.Jobs.GetJob("statement", "nobody") })
+            (await Should.ThrowAsync<InvalidOperationException>(() => unknown.RefreshAsync())).Message.ShouldContain("has no job");
+    }
+
+    [Fact]
     public async Task The_configuration_gives_a_schedule_to_a_tenant_job_without_one()
     {
         IConfiguration jobs = new ConfigurationBuilder().AddInMemoryCollection([new("statement", "0 7 * * *")]).Build();

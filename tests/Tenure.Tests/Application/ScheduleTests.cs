@@ -9,6 +9,11 @@ public sealed class ScheduleTests
         new Schedule("0 9 * * *", " Europe/Berlin ").GetNextTicks(2, Friday).Select(tick => $"{tick:dd HH:mm zzz}")
             .ShouldBe(["27 09:00 +01:00", "28 09:00 +02:00"]);
 
+    /// <summary>The runtime misreads the rules of this zone.</summary>
+    [Fact]
+    public void Each_listed_tick_shows_the_hour_of_its_expression() =>
+        new Schedule("0 9 * * *", "Asia/Jerusalem").GetNextTicks(366, Friday.AddYears(12)).ShouldAllBe(tick => tick.Hour == 9);
+
     [Fact]
     public void Ticks_count_from_now_and_a_schedule_without_any_lists_none()
     {
@@ -31,8 +36,9 @@ public sealed class ScheduleTests
     [InlineData(null, null, "must have 5 fields")]
     [InlineData("0 0 31 * *", null, "has no tick in short months")]
     [InlineData("0 0 9 ? * 2 *", null, "where Sunday is 1")]
-    [InlineData("0 0 9 * * 2 *", null, "has 7 fields")]
-    [InlineData("0 0 9 * * ? 2030", null, "the year, is not supported")]
+    [InlineData("0 0 9 * * 2 *", null, "where Sunday is 1")]
+    [InlineData("0 0 9 ? * MON/2 *", null, "skips weeks in Quartz.NET 3")]
+    [InlineData("0 0 9 * * ? 2030", null, "the year, can only be *")]
     [InlineData("@daily", "Europe/Nowhere", "is not a time zone")]
     public void An_invalid_schedule_has_one_sentence_and_no_ticks(string? expression, string? zone, string words)
     {

@@ -52,7 +52,7 @@ public sealed class WithoutDatabaseTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(false, "call WithoutDatabase, or use AddLeaderElection")]
+    [InlineData(false, "WithoutDatabase(election => election.UseRedis(...)), or use AddLeaderElection")]
     [InlineData(true, "has no backend: in WithoutDatabase, call UseRedis")]
     public async Task A_host_without_a_database_or_a_backend_does_not_start(bool hasCall, string words)
     {

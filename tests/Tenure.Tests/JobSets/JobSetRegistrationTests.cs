@@ -54,7 +54,7 @@ public sealed class JobSetRegistrationTests
         Should.Throw<ArgumentException>(() => services.AddLeaderElection("shop")).Message
             .ShouldMatch("'shop' was added before.*AddTenure");
         Should.Throw<ArgumentException>(() => services.AddTenure("relay")).Message
-            .ShouldMatch("The election 'relay' was added before. Add its other work .*AddTenure");
+            .ShouldMatch("The election 'relay' was added before. Give each its own name.*AddTenure");
     }
 
     [Fact]

@@ -18,6 +18,9 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
     /// <summary>What Hangfire's <c>Cron.Never()</c> returns.</summary>
     private const string NeverOfHangfire = "0 0 31 2 *";
 
+    private const string NumberedDayOfQuartz =
+        "looks like an expression of Quartz or EventBridge, where Sunday is 1, but in cron Monday is 1; write the day's name, such as MON";
+
     /// <summary>The calendar has every combination of date and weekday in the centuries after this day.</summary>
     private static readonly DateTimeOffset AnyStart = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -61,6 +64,12 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
     public static string? ProblemOf(string? expression, TimeZoneInfo zone)
     {
         if (Parse(expression, zone, out string problem) is not { Expression: var text }) return problem;
+        if (EveryNthWeek().IsMatch(text))
+        {
+            return $"{Quote(text)} skips weeks in Quartz.NET 3, but days of each week in cron, so list the days, "
+                + "or write an interval such as @every 14d from 2027-01-04T09:00";
+        }
+
         return LateDayOfEveryMonth().IsMatch(text)
             ? $"{Quote(text)} has no tick in short months, so write L for the last day, or 1-12 for the month to leave those out"
             : null;
@@ -117,9 +126,9 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
             cron.GetNextOccurrence(DateTimeOffset.FromUnixTimeMilliseconds(time), TimeZoneInfo.Utc)?.ToUnixTimeMilliseconds();
     }
 
-    /// <summary>Drops the seventh field of Quartz. Only a <c>?</c> shows that a numbered day is Quartz's, which is then refused.</summary>
+    /// <summary>Drops the seventh field of Quartz, unless it must show that a numbered day is Quartz's.</summary>
     private static string[] WithoutEveryYear(string[] fields) =>
-        fields is [_, _, _, var day, _, var weekday, "*"] && (day == "?" || !NumberedDay().IsMatch(weekday)) ? fields[..^1] : fields;
+        fields is [_, _, _, _, _, var weekday, "*"] && !NumberedDay().IsMatch(weekday) ? fields[..^1] : fields;
 
     /// <summary>
     /// Replaces a step over a whole field with 0. In a crontab, <c>*/60</c> is the minute 0 and <c>*/24</c> the hour 0. Cronos refuses
@@ -143,7 +152,8 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
             or [_, _, _, _, _, _, [not ('*' or '?' or (>= '0' and <= '9')), ..], ..] =>
             "looks like a whole line of a crontab; give only its schedule here, without the user and the command",
         [var first, ..] when first.Contains("TZ=", StringComparison.OrdinalIgnoreCase) => "names a time zone; set that separately",
-        { Length: 7 } => "has 7 fields, but Quartz's last field, the year, is not supported; remove it",
+        [_, _, _, _, _, var days, _] when NumberedDay().IsMatch(days) => NumberedDayOfQuartz,
+        { Length: 7 } => "has 7 fields, but Quartz's last field, the year, can only be *",
         { Length: not (5 or 6) } => "must have 5 fields (minute, hour, day of the month, month, day of the week), "
             + "or 6 with seconds first, or be a name such as @daily or an interval such as @every 5m",
         [.. var times, _, var month, _] when times.Append(month).Any(field => field.Contains('?', StringComparison.Ordinal)) =>
@@ -151,9 +161,7 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
             + "month and day of the week, without a year",
         [.., not ("*" or "?"), _, not ("*" or "?")] =>
             "has both a day of the month and a day of the week, which schedulers combine differently; set one of them to *",
-        [.., "?", _, var days] when NumberedDay().IsMatch(days) =>
-            "looks like an expression of Quartz or EventBridge, where Sunday is 1, but in cron Monday is 1; "
-            + "write the day's name, such as MON",
+        [.., "?", _, var days] when NumberedDay().IsMatch(days) => NumberedDayOfQuartz,
         _ when fields.Any(Hashed().IsMatch) => "has an H, which is not supported; choose a number",
         _ => null,
     };
@@ -168,6 +176,10 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
 
     [GeneratedRegex(@" (29|30|31)[Ww]? \* [*?](;|\z)")]
     private static partial Regex LateDayOfEveryMonth();
+
+    /// <summary>Such as <c>? * MON/2</c>.</summary>
+    [GeneratedRegex(@" \? [^ ]+ [A-Za-z]+/([2-9]|[1-9][0-9])(;|\z)")]
+    private static partial Regex EveryNthWeek();
 
     /// <summary>A number that is neither a step nor the week of the month.</summary>
     [GeneratedRegex("(^|[,-])[0-9]")]

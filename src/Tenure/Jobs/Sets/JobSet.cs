@@ -43,11 +43,7 @@ public sealed class JobSet
         return new ScheduledJob(_election, name, _clock, FindPlan)
         {
             IsDeclared = () => _hosted?.Dispatcher.Find(name) is not null,
-            Refresh = async cancellationToken =>
-            {
-                await ReadSourcesAsync(cancellationToken);
-                ThrowIfRejected(_hosted?.Dispatcher.Find(name)?.Definition);
-            },
+            Refresh = cancellationToken => AnnounceAfterAsync(hosted => hosted.RefreshAsync(name, cancellationToken), cancellationToken),
         };
 
         SchedulePlan? FindPlan() =>
@@ -80,8 +76,8 @@ public sealed class JobSet
     /// </summary>
     /// <exception cref="InvalidOperationException">This host could not read them.</exception>
     /// <exception cref="FormatException">It has found a changed schedule that is not valid. All other changes apply.</exception>
-    public async Task RefreshAsync(CancellationToken cancellationToken = default) =>
-        ThrowIfRejected((await ReadSourcesAsync(cancellationToken)).FirstOrDefault());
+    public Task RefreshAsync(CancellationToken cancellationToken = default) =>
+        AnnounceAfterAsync(hosted => hosted.RefreshAsync(cancellationToken), cancellationToken);
 
     /// <summary>Returns this host's jobs as it last saw them. It sends nothing.</summary>
     internal IEnumerable<JobOverview> GetOverview() => _hosted!.Dispatcher.GetJobs().Select(_hosted.Monitor.Overview);
@@ -115,16 +111,13 @@ public sealed class JobSet
         }
     }
 
-    private static void ThrowIfRejected(JobDefinition? job)
-    {
-        if (job?.Rejection is { } reason) throw new FormatException($"Job '{job.Name}' keeps its last valid schedule, because {reason}.");
-    }
-
-    private async Task<JobDefinition[]> ReadSourcesAsync(CancellationToken cancellationToken)
+    /// <param name="read">Reads sources in this host, and returns the job to report on.</param>
+    /// <param name="cancellationToken">Ends the announcement.</param>
+    private async Task AnnounceAfterAsync(Func<HostedJobSet, Task<JobDefinition?>> read, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        JobDefinition[] rejected = _hosted is null ? [] : await _hosted.RefreshAsync(cancellationToken);
+        JobDefinition? job = _hosted is null ? null : await read(_hosted);
         await _catalog.AnnounceAsync([CatalogChannel.Sources], cancellationToken);
-        return rejected;
+        if (job?.Rejection is { } reason) throw new FormatException($"Job '{job.Name}' keeps its last valid schedule, because {reason}.");
     }
 }

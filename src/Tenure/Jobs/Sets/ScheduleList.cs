@@ -27,6 +27,9 @@ internal sealed class ScheduleList(
     private volatile bool _isSlow;
     private volatile string? _problem;
 
+    /// <summary>That of the declared job.</summary>
+    public string Name => template.Name;
+
     public ElectionProblem? Problem
     {
         get
@@ -103,7 +106,7 @@ internal sealed class ScheduleList(
         Stored?.Listed(_jobs.Count);
         _problem = problem;
         _isSlow = false;
-        _read!.SetResult(new(Failure: null, rejected));
+        _read!.SetResult(new(Name, Failure: null, rejected));
         return !Hold.IsHolding;
     }
 
@@ -112,7 +115,7 @@ internal sealed class ScheduleList(
         Failures.For($"{template.Name}: {exception.Message}").SourceFailed(Context.Name, template.Name, exception);
         _problem = Describe(exception);
         _isSlow = false;
-        _read!.SetResult(new(exception, Rejected: []));
+        _read!.SetResult(new(Name, exception, Rejected: []));
     }
 
     /// <summary>
@@ -170,6 +173,7 @@ internal sealed class ScheduleList(
 }
 
 /// <summary>The result of one read of a <see cref="ScheduleList"/>.</summary>
+/// <param name="Job">The name of the declared job.</param>
 /// <param name="Failure">Why the last list stays in use.</param>
 /// <param name="Rejected">The jobs whose schedules have changed, and are not valid.</param>
-internal sealed record SourceRead(Exception? Failure, JobDefinition[] Rejected);
+internal sealed record SourceRead(string Job, Exception? Failure, JobDefinition[] Rejected);

@@ -8,11 +8,13 @@ namespace Tenure.Jobs;
 internal sealed class HostedJobSet
 {
     private readonly HostedElection _hosted;
+    private readonly JobSetWorkload _workload;
 
     /// <exception cref="BrokenOptionsException">A job's name or option breaks a rule.</exception>
     public HostedJobSet(HostedElection hosted, JobSetWorkload workload)
     {
         _hosted = hosted;
+        _workload = workload;
         JobSetOptions options = hosted.Services.OptionsOf<JobSetOptions>(hosted.Name);
         Dispatcher = new JobDispatcher(hosted.Election, hosted, options, hosted.Clock)
         {
@@ -28,7 +30,7 @@ internal sealed class HostedJobSet
             BrokenOptionsException.ThrowIfAny(job.Name, definition.Options, ClaimNames(definition, workload, names));
             if (hosted.FurtherFences.Contains(job.Name)) definition = WithFixedName(definition);
             bool readsSchedule = definition.Plan is not null && workload.Schedules.ContainsKey(job.Name);
-            if (readsSchedule || definition.HasTenants) Dispatcher.AddSource(definition, token => ReadAsync(definition, token));
+            if (readsSchedule || definition.HasTenants) Dispatcher.AddSource(definition, token => ListAsync(definition, token));
 
             // Until its schedule has been read, the declared one must not start a tick.
             if (!definition.HasTenants) definitions.Add(readsSchedule ? definition with { Plan = null } : definition);
@@ -38,7 +40,7 @@ internal sealed class HostedJobSet
         Monitor = new JobSetMonitor(Dispatcher, toleratesFailedJobs: !workload.FailedJobsDegradeHealth);
         hosted.Election.Health.SetMonitor(Monitor);
 
-        Task<IEnumerable<NamedSchedule>> ReadAsync(JobDefinition job, CancellationToken abandoned) =>
+        Task<IEnumerable<NamedSchedule>> ListAsync(JobDefinition job, CancellationToken abandoned) =>
             SourceScope.ReadAsync(hosted, (scope, token) => workload.ReadSchedulesAsync(job, scope, token), abandoned);
     }
 
@@ -53,17 +55,33 @@ internal sealed class HostedJobSet
         return Dispatcher.RunAsync(stopping);
     }
 
-    /// <summary>Returns at once if the host has not started or has stopped. It reads its sources when it starts.</summary>
-    /// <returns>The jobs whose schedules have changed, and are not valid.</returns>
+    /// <summary>Reads all sources, and returns the first job whose schedule has changed, and is not valid.</summary>
     /// <exception cref="InvalidOperationException">A source has failed.</exception>
-    public async Task<JobDefinition[]> RefreshAsync(CancellationToken cancellationToken)
+    public async Task<JobDefinition?> RefreshAsync(CancellationToken cancellationToken) =>
+        (await ReadAsync(Dispatcher.Sources, cancellationToken))?.SelectMany(read => read.Rejected).FirstOrDefault();
+
+    /// <summary>Reads only one job's source, so that no other can fail the call. Returns the job, if this host runs it.</summary>
+    /// <exception cref="InvalidOperationException">The source has failed, or this host has no such job.</exception>
+    public async Task<JobDefinition?> RefreshAsync(string job, CancellationToken cancellationToken)
     {
-        if (_hosted.Services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.IsCancellationRequested == false) return [];
-        Task<SourceRead[]> reads = Task.WhenAll(Dispatcher.Sources.Select(source => source.ReadNowAsync()));
-        if (await Task.WhenAny(reads, Dispatcher.Stopping).WaitAsync(cancellationToken) != reads) return [];
-        if ((await reads).Select(read => read.Failure).OfType<Exception>().FirstOrDefault() is { } failure)
-            throw new InvalidOperationException($"Job set '{_hosted.Name}': a source has failed: {failure.Message}", failure);
-        return [.. (await reads).SelectMany(read => read.Rejected)];
+        string name = Dispatcher.Find(job)?.Name ?? job;
+        string ofTenants = JobDefinition.Split(name).Source;
+        ScheduleList[] sources = [.. Dispatcher.Sources.Where(source => source.Name == name || source.Name == ofTenants)];
+        if (await ReadAsync(sources, cancellationToken) is null) return null;
+        bool isDisabled = sources is [] && _workload.Jobs.GetValueOrDefault(ofTenants)?.Source is not null;
+        return Dispatcher.Find(name)?.Definition ?? (isDisabled ? null : throw new InvalidOperationException(
+            $"Job set '{_hosted.Name}' has no job '{OneLine.Of(job)}'. Check its name, and that UseTenants lists its tenant."));
+    }
+
+    /// <summary>Returns null at once if the host has not started or has stopped. It reads its sources when it starts.</summary>
+    private async Task<SourceRead[]?> ReadAsync(IEnumerable<ScheduleList> sources, CancellationToken cancellationToken)
+    {
+        if (_hosted.Services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.IsCancellationRequested == false) return null;
+        Task<SourceRead[]> reads = Task.WhenAll(sources.Select(source => source.ReadNowAsync()));
+        if (await Task.WhenAny(reads, Dispatcher.Stopping).WaitAsync(cancellationToken) != reads) return null;
+        if (Array.Find(await reads, read => read.Failure is not null) is not { Failure: { } failure } failed) return await reads;
+        throw new InvalidOperationException(
+            $"Job set '{_hosted.Name}': the source of '{failed.Job}' has failed: {failure.Message}", failure);
     }
 
     /// <summary>A renamed job has the tokens of its first name, which a fence for the new one would refuse.</summary>
