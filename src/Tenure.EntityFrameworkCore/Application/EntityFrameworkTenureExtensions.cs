@@ -50,6 +50,7 @@ public static class EntityFrameworkTenureExtensions
         ArgumentNullException.ThrowIfNull(builder);
         StartupStepOptions options = new();
         configure?.Invoke(options);
+        builder.Application.Require(() => builder.Application.ProblemOfDatabase(nameof(MigrateAtStartup), nameof(builder.RunAtStartup)));
         MigrationStep step = new(builder.Application, name, options);
         IServiceCollection services = builder.Application.Services;
         ServiceDescriptor? first = services.FirstOrDefault(service => StepOf(service)?.Owner == step.Owner);

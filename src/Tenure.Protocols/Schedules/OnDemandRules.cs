@@ -21,6 +21,12 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
     /// <summary>Whether another replica has replaced this schedule.</summary>
     public bool IsReplaced => ReplacedAt is not null;
 
+    /// <summary>
+    /// Whether the replica's source fails or is rejected, so that the user may have replaced this schedule. It then neither restores
+    /// the schedule, nor defends it against a replica that knows better.
+    /// </summary>
+    public bool IsInDoubt { get; init; }
+
     private long? ReplacedAt { get; init; }
 
     /// <summary>As the replica first found it. A later one, as in a record that was lost, is not about its own first ticks.</summary>
@@ -46,6 +52,8 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
     /// <param name="now">The wall clock.</param>
     public ScheduleState? Correct(ScheduleState state, bool isStandby, long now)
     {
+        if (HasYielded(state)) return null;
+
         // Without a set in the record, a permanent leader may have the job, and only its lease shows whether it lives.
         if (state.Set is not null && MustAdopt(state, now)) return JobScheduler.Adopt(Plan, state, now);
         if (ScheduleConflict.Differs(Plan, state))
@@ -55,7 +63,7 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
             return reports ? ScheduleConflict.Report(Plan, state, Runner, now) : null;
         }
 
-        ScheduleState corrected = ScheduleConflict.Acknowledge(state);
+        ScheduleState corrected = IsInDoubt ? state : ScheduleConflict.Acknowledge(state);
         if (state.Uncounted?.After == Uncounted?.After && state.Uncounted?.UpTo <= Uncounted?.UpTo)
             corrected = ScheduleChange.ListUncounted(Plan, corrected);
 
@@ -87,8 +95,11 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
     {
         if (!ScheduleConflict.Differs(Plan, state)) return JobScheduler.DueAt(Plan, state, now);
         if (IsNew) return now;
+        if (IsInDoubt) return null;
         return OpenReport(state, now) is { } report ? Math.Max(now, report.At + ScheduleConflict.ResponseTime + LeadTime) : null;
     }
+
+    private bool HasYielded(ScheduleState state) => IsInDoubt && !IsNew && ScheduleConflict.Differs(Plan, state);
 
     private bool MustAdopt(ScheduleState state, long now) => ScheduleConflict.Differs(Plan, state)
         ? IsNew || now >= OpenReport(state, now)?.At + ScheduleConflict.ResponseTime

@@ -97,9 +97,9 @@ internal sealed class HostedApplication : IApplication
     /// <summary>Keeps the host from starting if the function then returns a problem. A later module may add what is missing.</summary>
     public void Require(Func<string?> problem) => _requirements.Add(problem);
 
-    public string? ProblemOfTransaction(string subject, string alternative) => HasDatabase
+    public string? ProblemOfDatabase(string subject, string alternative) => HasDatabase
         ? null
-        : $"{subject} needs a SQL transaction, which WithoutDatabase excludes: use {alternative}, and make it safe to repeat.";
+        : $"{subject} needs a SQL database, which WithoutDatabase excludes: use {alternative}, and make it safe to repeat.";
 
     public string? ProblemOfFence(string name) => Options.Jobs.Jobs.GetValueOrDefault(name) switch
     {

@@ -94,7 +94,7 @@ public sealed partial class TenureBuilder
     {
         Application.Add(perTenant ? ForEachTenant(job) : job);
         string plain = perTenant ? nameof(AddTenantJob) : nameof(AddJob);
-        if (job.IsAtomic) Application.Require(() => Application.ProblemOfTransaction($"the atomic job '{job.Name}'", plain));
+        if (job.IsAtomic) Application.Require(() => Application.ProblemOfDatabase($"the atomic job '{job.Name}'", plain));
         return this;
     }
 }

@@ -54,7 +54,7 @@ public sealed partial class TenureBuilder
         ArgumentNullException.ThrowIfNull(run);
         SeedOptions options = new();
         configure?.Invoke(options);
-        Application.Require(() => Application.ProblemOfTransaction($"the seed '{name}'", nameof(RunAtStartup)));
+        Application.Require(() => Application.ProblemOfDatabase($"the seed '{name}'", nameof(RunAtStartup)));
         Application.Add(new SeedStep(Application, name, version, options, (scope, lost) => run(WorkActivator.Get<T>(scope), lost)));
         return this;
     }

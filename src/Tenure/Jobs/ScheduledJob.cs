@@ -272,7 +272,9 @@ public sealed class ScheduledJob
     }
 
     private LeaderElectionException NotFound() => new(
-        $"Job '{Name}' does not exist: no replica has led it yet, or it was removed. Check the name, and start a replica",
+        $"Job '{Name}' does not exist: no replica has led it yet, or it was removed. " + (IsDeclared?.Invoke() == true
+            ? "Here, it is disabled, or its schedule has not been read: see the health check"
+            : "Check the name, and start a replica"),
         isTransient: false);
 
     private LeaderElectionException FixedName() => new(

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Tenure.Jobs;
 
 namespace Tenure.Tests.Application;
 
@@ -81,6 +83,73 @@ public sealed class EditedScheduleTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_valid_schedule_counts_even_if_an_invalid_one_follows_at_once()
+    {
+        await StartReportAsync();
+        for (int hour = 2; hour < 24; hour++)
+        {
+            _saved = new($"0 {hour} * * *");
+            await Report.RefreshAsync();
+            _saved = new("");
+            await Should.ThrowAsync<FormatException>(() => Report.RefreshAsync());
+
+            await _shop.AdvanceAsync(hours: 0);
+            (await Report.GetStatusAsync())!.Expression.ShouldBe($"0 {hour} * * *");
+        }
+    }
+
+    /// <param name="isRejected">Whether the second replica reads an invalid schedule, or nothing at all.</param>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_replica_that_has_missed_a_change_follows_the_stored_schedule(bool isRejected)
+    {
+        IHost informed = await StartReportAsync();
+        await _shop.AdvanceAsync(hours: 0);
+        ScheduledJob onInformed = Report;
+        Func<Schedule?> read = () => null;
+        await _shop.StartAsync(tenure => tenure
+            .UseSchedule<Shop>("report", (_, _) => Task.FromResult(read()))
+            .AddJob<Shop>("report", "0 1 * * *", Shop.RecordAsync));
+        await _shop.AdvanceAsync(hours: 0);
+        read = () => isRejected ? new("") : throw new IOException();
+        await Should.ThrowAsync<Exception>(() => Report.RefreshAsync());
+
+        _saved = new("30 1 * * *");
+        await onInformed.RefreshAsync();
+        await Eventually.IsTrueAsync("it is stored", async token => (await Report.GetStatusAsync(token))!.Expression == "30 1 * * *");
+        await informed.StopAsync();
+        _shop.Clock.Advance(TimeSpan.FromMinutes(60));
+        JobDispatcher set = _shop.Services.GetRequiredKeyedService<HostedJobSet>("shop").Dispatcher;
+        await Eventually.IsTrueAsync("it follows", () => set.Find("report")!.Definition.Options.Expression == "30 1 * * *");
+        _shop.Clock.Advance(TimeSpan.FromMinutes(30));
+
+        await Eventually.IsTrueAsync("the job has run", () => _shop.Ticks.Any());
+        _shop.Ticks.ShouldBe(["report 01:30"]);
+    }
+
+    [Fact]
+    public async Task A_replica_that_cannot_read_does_not_defend_a_schedule_that_the_user_has_undone()
+    {
+        await StartReportAsync();
+        await _shop.AdvanceAsync(hours: 0);
+        Func<Schedule?> read = () => new(Schedule.Never);
+        await _shop.StartAsync(tenure => tenure
+            .UseSchedule<Shop>("report", (_, _) => Task.FromResult(read()))
+            .AddJob<Shop>("report", "0 1 * * *", Shop.RecordAsync));
+        await Eventually.IsTrueAsync("it is stored", async token => (await Report.GetStatusAsync(token))!.Expression == Schedule.Never);
+        read = () => throw new IOException();
+        await Should.ThrowAsync<InvalidOperationException>(() => Report.RefreshAsync());
+
+        _shop.Clock.Advance(TimeSpan.FromMinutes(59));
+        await Eventually.IsTrueAsync("the first replica has restored its schedule", async token =>
+        {
+            _shop.Clock.Advance(TimeSpan.FromSeconds(1));
+            return (await Report.GetStatusAsync(token))!.Expression == "0 1 * * *";
+        });
+    }
+
+    [Fact]
     public async Task A_job_whose_first_schedule_is_rejected_has_the_declared_one()
     {
         _saved = new("@daily", "Berlin");
@@ -119,6 +188,29 @@ public sealed class EditedScheduleTests : IAsyncLifetime
         await _shop.AdvanceAsync(hours: 24);
 
         _shop.Ticks.ShouldBe(["statement:acme 00:00", "statement:other 02:00"]);
+    }
+
+    [Fact]
+    public async Task A_tenant_whose_first_schedule_is_rejected_has_the_common_one()
+    {
+        _saved = new("0 2 * * *");
+        _ofTenants["acme"] = new("0 25 * * *");
+        await StartStatementsAsync(tenure => tenure.UseSchedule<Shop>("statement", ReadAsync));
+
+        await _shop.AdvanceAsync(hours: 3);
+
+        _shop.Ticks.ShouldBe(["statement:acme 02:00", "statement:other 02:00"]);
+    }
+
+    [Fact]
+    public async Task A_missing_dictionary_is_a_failure_and_not_an_empty_one()
+    {
+        await _shop.StartAsync(tenure => tenure
+            .UseTenants<Shop>((_, _) => Task.FromResult<string[]>(["acme"]))
+            .AddTenantJob<Shop>("statement", "@hourly", Shop.RecordAsync)
+            .UseTenantSchedules<Shop>("statement", (_, _) => Task.FromResult<Dictionary<string, Schedule>>(null!)));
+
+        (await Should.ThrowAsync<InvalidOperationException>(() => _shop.Jobs.RefreshAsync())).Message.ShouldContain("is null");
     }
 
     [Fact]

@@ -11,9 +11,10 @@ namespace Tenure.Tests.Application;
 internal sealed class Shop : IAsyncDisposable
 {
     private readonly InMemoryElections _elections = new();
-    private readonly FakeTimeProvider _clock = new(DateTimeOffset.Parse("2027-01-01T00:00:00Z"));
     private readonly ConcurrentQueue<Tick> _ticks = [];
     private readonly List<IHost> _hosts = [];
+
+    public FakeTimeProvider Clock { get; } = new(DateTimeOffset.Parse("2027-01-01T00:00:00Z"));
 
     public LineLog Log { get; } = new();
 
@@ -42,14 +43,14 @@ internal sealed class Shop : IAsyncDisposable
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(Log);
-        add(builder.Services.AddSingleton(this).AddSingleton<TimeProvider>(_clock).UseInMemoryElections(_elections));
+        add(builder.Services.AddSingleton(this).AddSingleton<TimeProvider>(Clock).UseInMemoryElections(_elections));
         IHost host = builder.Build();
         _hosts.Add(host);
         await host.StartAsync();
         return host;
     }
 
-    public Task AdvanceAsync(int hours) => Services.AdvanceJobsAsync(TimeSpan.FromHours(hours), _clock.Advance);
+    public Task AdvanceAsync(int hours) => Services.AdvanceJobsAsync(TimeSpan.FromHours(hours), Clock.Advance);
 
     public async Task<HealthReportEntry> HealthAsync() =>
         (await Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["jobs-shop"];

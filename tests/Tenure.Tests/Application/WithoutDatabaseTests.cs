@@ -42,9 +42,9 @@ public sealed class WithoutDatabaseTests : IAsyncLifetime
     {
         bool hasRun = false;
         (await RefusalAsync(tenure => tenure.AddAtomicJob<Shop>("bill", "@daily", Shop.RecordAsync)))
-            .ShouldContain("the atomic job 'bill' needs a SQL transaction, which WithoutDatabase excludes: use AddJob");
+            .ShouldContain("the atomic job 'bill' needs a SQL database, which WithoutDatabase excludes: use AddJob");
         (await RefusalAsync(tenure => tenure.SeedAtStartup<Shop>("plans", "1", (_, _) => Task.CompletedTask)))
-            .ShouldContain("the seed 'plans' needs a SQL transaction, which WithoutDatabase excludes: use RunAtStartup");
+            .ShouldContain("the seed 'plans' needs a SQL database, which WithoutDatabase excludes: use RunAtStartup");
         hasRun.ShouldBeFalse();
 
         async Task<string> RefusalAsync(Action<TenureBuilder> add) => (await Should.ThrowAsync<Exception>(() => _shop.StartAsync(

@@ -22,6 +22,12 @@ internal sealed record JobDefinition(
     /// <summary>Whether each replica reads its schedule from a source, and so may have a newer one than the others.</summary>
     public bool HasSource { get; init; }
 
+    /// <summary>Whether the schedule comes from the application's data, and not from its code.</summary>
+    public bool IsEditable { get; init; }
+
+    /// <summary>Returns <see cref="OnDemandRules.IsInDoubt"/>; null unless the schedule is editable.</summary>
+    public Func<bool>? IsInDoubt { get; init; }
+
     /// <inheritdoc cref="NamedSchedule.Rejection"/>
     public string? Rejection { get; init; }
 

@@ -11,7 +11,7 @@ namespace Tenure.Jobs;
 internal sealed class ScheduleList(
     JobDispatcher dispatcher, JobDefinition template, Func<CancellationToken, Task<IEnumerable<NamedSchedule>>> source, TimeSpan interval)
     : ListPoller<NamedSchedule>(
-        new ScheduleCheck(dispatcher.Set, template, source).ReadAsync, JobSetOptions.MaxJobs, interval, dispatcher.Set.Runtime)
+        new ScheduleCheck(dispatcher, template, source).ReadAsync, JobSetOptions.MaxJobs, interval, dispatcher.Set.Runtime)
 {
     /// <summary>How many invalid schedules of one read are logged. The health check counts all of them.</summary>
     private const int MaxLogged = 20;
@@ -25,6 +25,7 @@ internal sealed class ScheduleList(
     private bool _hasGrownSinceRequest;
     private int _countBeforeDoubt;
     private volatile bool _isSlow;
+    private volatile bool _isFailing;
     private volatile string? _problem;
 
     /// <summary>That of the declared job.</summary>
@@ -75,11 +76,16 @@ internal sealed class ScheduleList(
         }
     }
 
-    protected override void OnSlow() => _isSlow = true;
+    protected override void OnSlow()
+    {
+        _isSlow = true;
+        FollowRecords();
+    }
 
     protected override bool OnRead(NamedSchedule[] items)
     {
         Failures.Recovered();
+        _isFailing = false;
         Dictionary<string, ScheduleKey> listed = new(items.Length);
         int ignored = 0;
         foreach (NamedSchedule item in items)
@@ -113,6 +119,7 @@ internal sealed class ScheduleList(
     protected override void OnFailed(Exception exception)
     {
         Failures.For($"{template.Name}: {exception.Message}").SourceFailed(Context.Name, template.Name, exception);
+        FollowRecords();
         _problem = Describe(exception);
         _isSlow = false;
         _read!.SetResult(new(Name, exception, Rejected: []));
@@ -128,6 +135,21 @@ internal sealed class ScheduleList(
         if (!_isReadRequested) return;
         if (!_hasGrownSinceRequest) Hold.CountNextRead();
         _hasGrownSinceRequest = false;
+    }
+
+    /// <summary>While this replica cannot read the schedules, it runs those that other replicas have read and stored.</summary>
+    private void FollowRecords()
+    {
+        _isFailing = true;
+        if (!template.IsEditable) return;
+        Dictionary<string, ScheduleKey> replaced = [];
+        foreach ((string name, JobDefinition job) in _jobs)
+        {
+            if (ScheduleCheck.FindReplacement(dispatcher.Find(job.Name)) is { } stored)
+                replaced.Add(name, new(stored.Expression, stored.TimeZone!, job.Rejection));
+        }
+
+        Apply(replaced, [.. _jobs.Keys]);
     }
 
     private bool IsValid(string? name) => name is not null && (_jobs.ContainsKey(name) || template.Accepts(name));
@@ -166,7 +188,14 @@ internal sealed class ScheduleList(
         options.Expression = schedule.Expression;
         options.TimeZone = schedule.TimeZone;
         SchedulePlan plan = options.ToPlan(Context.Options) with { HasFixedName = template.Plan!.HasFixedName };
-        return template with { Options = options, Plan = plan, HasSource = true, Rejection = schedule.Rejection };
+        return template with
+        {
+            Options = options,
+            Plan = plan,
+            HasSource = true,
+            Rejection = schedule.Rejection,
+            IsInDoubt = template.IsEditable ? () => _isFailing || schedule.Rejection is not null : null,
+        };
     }
 
     private readonly record struct ScheduleKey(string Expression, string TimeZone, string? Rejection);

@@ -104,6 +104,8 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     {
         long now = dispatcher.Now;
         JobKnowledge before = Known with { Rules = Known.Rules?.Beside(_beside?.Known.Rules) };
+        if (_definition.IsInDoubt is { } isInDoubt && before.Rules is { } own)
+            before = before with { Rules = own with { IsInDoubt = isInDoubt() } };
         Known = before.With(state, now);
         if (Known.Rules is not { } rules) return;
         if (HasSource && rules.IsReplaced && !before.Rules!.IsReplaced) dispatcher.RefreshSources();

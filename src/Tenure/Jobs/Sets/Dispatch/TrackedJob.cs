@@ -27,4 +27,7 @@ internal sealed record TrackedJob(JobDefinition Definition, Moment Given)
     public ScheduleState? State => Known.State;
 
     public long? AsOf => Known.AsOf;
+
+    /// <summary>Null until a visit has used the present definition.</summary>
+    public OnDemandRules? Rules => Known is var known && ReferenceEquals(known.RulesFor, Definition) ? known.Rules : null;
 }

@@ -30,6 +30,7 @@ internal sealed class HostedJobSet
             BrokenOptionsException.ThrowIfAny(job.Name, definition.Options, ClaimNames(definition, workload, names));
             if (hosted.FurtherFences.Contains(job.Name)) definition = WithFixedName(definition);
             bool readsSchedule = definition.Plan is not null && workload.Schedules.ContainsKey(job.Name);
+            if (readsSchedule || workload.TenantSchedules.ContainsKey(job.Name)) definition = definition with { IsEditable = true };
             if (readsSchedule || definition.HasTenants) Dispatcher.AddSource(definition, token => ListAsync(definition, token));
 
             // Until its schedule has been read, the declared one must not start a tick.

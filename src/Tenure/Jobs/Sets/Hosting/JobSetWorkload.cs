@@ -101,14 +101,17 @@ internal sealed class JobSetWorkload : IWorkload
             ? ListPoller<string>.Collect(await list(scope, cancellationToken), JobSetOptions.MaxJobs)
             : [""];
         Schedule? common = Schedules.TryGetValue(job.Name, out var ofJob) ? await ofJob.ReadAsync(scope, cancellationToken) : null;
-        IReadOnlyDictionary<string, Schedule>? own =
-            TenantSchedules.TryGetValue(job.Name, out var ofTenants) ? await ofTenants.ReadAsync(scope, cancellationToken) : null;
+        IReadOnlyDictionary<string, Schedule>? own = TenantSchedules.TryGetValue(job.Name, out var ofTenants)
+            ? await ofTenants.ReadAsync(scope, cancellationToken) ?? throw new ListRefusedException("The dictionary of schedules is null.")
+            : null;
         common ??= new(job.Options.Expression);
+        common = common with { TimeZone = common.TimeZoneOr(job.Options.TimeZone) };
+        Schedule? fallback = common.IsValid(out _) ? common : null;
         return
         [
             .. from name in names
                let schedule = (name is null ? null : own?.GetValueOrDefault(name)) ?? common
-               select new NamedSchedule(name, schedule.Expression, schedule.TimeZoneOr(job.Options.TimeZone)),
+               select new NamedSchedule(name, schedule.Expression, schedule.TimeZoneOr(job.Options.TimeZone)) { Fallback = fallback },
         ];
     }
 
