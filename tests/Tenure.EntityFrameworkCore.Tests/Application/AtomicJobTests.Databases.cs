@@ -166,6 +166,45 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
     }
 
     [SkippableFact]
+    public async Task A_context_with_another_search_path_is_refused()
+    {
+        await using AtomicHost host = new(Database);
+
+        await AssertRefusedAsync(host, "another database or search path", job => WriteWithAsync(job, "Search Path=acme,public"));
+    }
+
+    [SkippableFact]
+    public async Task A_context_with_another_application_name_joins()
+    {
+        await using AtomicHost host = new(Database);
+
+        await host.RunAsync(async job =>
+        {
+            await job.Shop.AddOrderAsync("job");
+            await WriteWithAsync(job, "Application Name=billing");
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "job", "saw 2"]);
+    }
+
+    /// <summary>Closing is a stand-in for the keepalive of an earlier Npgsql, which shows no error to the job.</summary>
+    [SkippableFact]
+    public async Task Dapper_does_not_reopen_a_connection_that_the_driver_has_closed()
+    {
+        await using AtomicHost host = new(Database);
+
+        await Should.ThrowAsync<Exception>(host.RunAsync(async job =>
+        {
+            await job.Shop.AddOrderAsync("before");
+            await AtomicTransaction.Of(Jobs.TickAttempt.Current)!.Connection.CloseAsync();
+            await job.Shop.Database.GetDbConnection().ExecuteAsync(Insert, new { text = "after" });
+        }));
+
+        host.Tester.WouldRetry.ShouldBeTrue();
+        (await Database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
     public async Task Each_context_has_the_session_that_its_interceptor_prepares()
     {
         await using AtomicHost host = new(Database)
@@ -190,6 +229,16 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
 
         static Task WriteTenantAsync(Shop shop) =>
             shop.Database.ExecuteSqlRawAsync("INSERT INTO orders (text) VALUES (current_setting('app.tenant'))");
+    }
+
+    private async Task WriteWithAsync(AtomicHost.Code job, string setting)
+    {
+        await using Shop outside = Database.Open();
+        await job.PublishAsync(async handler =>
+        {
+            handler.Shop.Database.SetConnectionString($"{outside.Database.GetConnectionString()};{setting}");
+            await handler.Shop.AddOrderAsync($"saw {await handler.Shop.Orders.CountAsync()}");
+        });
     }
 
     private sealed class SessionTenant : DbConnectionInterceptor

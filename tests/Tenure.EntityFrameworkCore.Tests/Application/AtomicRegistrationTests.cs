@@ -127,6 +127,27 @@ public sealed class AtomicRegistrationTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(false, "admin,key for 1")]
+    [InlineData(true, "")]
+    public async Task A_singleton_that_saves_in_a_scope_of_its_own_joins_the_seed(bool fails, string rows)
+    {
+        await CreateAsync("shop");
+
+        Exception? failure = await Record.ExceptionAsync(async () => (await StartAsync(services =>
+            AddTenants(services.AddSingleton<KeyStore>()).SeedAtStartup<Code>("seed", "1", SeedAsync))).Dispose());
+
+        (failure?.GetBaseException().GetType()).ShouldBe(fails ? typeof(FormatException) : null, failure?.ToString());
+        (await ReadAsync("shop")).ShouldBe(rows);
+
+        async Task SeedAsync(Code seed, CancellationToken _)
+        {
+            await seed.Shop.AddOrderAsync("admin");
+            seed.Services.GetRequiredService<KeyStore>().AddKey();
+            if (fails) throw new FormatException();
+        }
+    }
+
     [Fact]
     public async Task A_singleton_with_the_data_source_is_refused()
     {
@@ -196,6 +217,18 @@ public sealed class AtomicRegistrationTests : IDisposable
     private sealed class ConnectionFactory(DbDataSource source)
     {
         public ValueTask<DbConnection> OpenAsync(CancellationToken cancellationToken) => source.OpenConnectionAsync(cancellationToken);
+    }
+
+    /// <summary>A stand-in for the repository of Data Protection, which stores a key when Identity makes its first token.</summary>
+    private sealed class KeyStore(IServiceProvider root)
+    {
+        public void AddKey()
+        {
+            using IServiceScope scope = root.CreateScope();
+            Shop shop = scope.ServiceProvider.GetRequiredService<Shop>();
+            shop.Add(new Order { Text = $"key for {shop.Orders.Count()}" });
+            shop.SaveChanges();
+        }
     }
 
     private sealed class Other(DbContextOptions<Other> options) : TestContext(options);

@@ -50,6 +50,31 @@ public sealed class BuilderTests(OnSqlite server) : IClassFixture<OnSqlite>
         File.Exists(FileOf(database)).ShouldBeFalse();
     }
 
+    [Theory]
+    [InlineData(true, false, "it names Shop and calls WithoutDatabase: remove one")]
+    [InlineData(true, true, "it names Shop and calls WithoutDatabase: remove one")]
+    [InlineData(false, true, "MigrateAtStartup has no context to migrate")]
+    public async Task WithoutDatabase_refuses_a_context_and_a_migration_in_either_order(bool hasContext, bool migrates, string text)
+    {
+        NewDatabase database = await server.NewDatabaseAsync();
+        Action<IServiceCollection>[] modules =
+        [
+            services => services.AddTenure("shop").WithoutDatabase(election => election.UseInMemory())
+                .RunAtStartup<Idle>("prepare", (_, _) => _calls.Add("step")),
+            services =>
+            {
+                TenureBuilder shop = hasContext ? services.AddTenure<Shop>("shop") : services.AddTenure("shop");
+                if (migrates) shop.MigrateAtStartup();
+            },
+        ];
+
+        foreach (Action<IServiceCollection> both in new[] { modules[0] + modules[1], modules[1] + modules[0] })
+            (await Should.ThrowAsync<Exception>(() => database.StartAsync(both))).Message.ShouldContain(text);
+
+        _calls.All.ShouldBeEmpty();
+        File.Exists(FileOf(database)).ShouldBeFalse();
+    }
+
     [Fact]
     public async Task Contexts_of_two_databases_cannot_share_a_name()
     {

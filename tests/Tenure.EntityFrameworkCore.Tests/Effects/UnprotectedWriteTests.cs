@@ -148,6 +148,32 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
         error.ShouldNotBeNull().Message.ShouldContain("SetDbConnection");
     }
 
+    /// <summary>Both connections find the same table of ticks, so the second effect would be skipped as done.</summary>
+    [SkippableTheory]
+    [InlineData("Search Path")]
+    [InlineData("Application Name")]
+    public async Task A_claim_after_the_ticks_commit_fails_each_attempt_although_its_settings_differ(string setting)
+    {
+        List<string> errors = [];
+
+        (await database.RunAsync(async job =>
+        {
+            await BillAsync(job.Db, job.Tick, "one");
+            Task second = BillAsync(job.Accounting, job.Tick, "two");
+            if (await Record.ExceptionAsync(() => second) is { } error) errors.Add(error.Message);
+            await second;
+        })).ShouldBe("Failed Failed");
+
+        errors.Count(error => error.Contains("has already used the tick", StringComparison.Ordinal)).ShouldBe(2);
+        (await database.ReadAsync()).ShouldBe("0: 1 5");
+
+        Task BillAsync(Billing context, Tick tick, string tenant)
+        {
+            context.Database.SetConnectionString($"{database.ConnectionString};{setting}={tenant},public");
+            return context.ClaimAndCommitAsync(tick, context.AddInvoiceAsync);
+        }
+    }
+
     private static Task InCallbackAsync(Func<Task> code)
     {
         using (ExecutionContext.SuppressFlow()) return Task.Run(code);

@@ -38,6 +38,20 @@ public sealed class WithoutDatabaseTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Each_module_adds_its_job_with_a_call_of_its_own()
+    {
+        await _shop.StartHostAsync(services =>
+        {
+            services.AddTenure("shop").WithoutDatabase(election => election.UseInMemory());
+            foreach (string job in new[] { "billing", "files" }) services.AddTenure("shop").AddJob<Shop>(job, "@hourly", Shop.RecordAsync);
+        });
+
+        await _shop.AdvanceAsync(hours: 1);
+
+        _shop.Ticks.ShouldBe(["billing 01:00", "files 01:00"]);
+    }
+
+    [Fact]
     public async Task What_needs_a_transaction_is_refused_before_any_step()
     {
         bool hasRun = false;

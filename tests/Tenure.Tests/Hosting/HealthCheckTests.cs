@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
 using Tenure.Tests.Elections;
 
 namespace Tenure.Tests.Hosting;
@@ -79,6 +81,24 @@ public sealed class HealthCheckTests : IAsyncDisposable
         await Should.ThrowAsync<LeaderElectionException>(_election.CampaignAsync().AsTask());
 
         (await CheckAsync()).ShouldBe((HealthStatus.Unhealthy, "'work': is not campaigning; no permission"));
+    }
+
+    [Theory]
+    [InlineData(false, false, "election-work")]
+    [InlineData(false, true, "election-work")]
+    [InlineData(true, false, "leader")]
+    [InlineData(true, true, "leader")]
+    public async Task An_election_has_one_check_and_one_meter_whatever_the_program_adds(bool hasOwnCheck, bool hasCall, string check)
+    {
+        ServiceCollection services = new();
+        services.AddLeaderElection("work").UseInMemory();
+        if (hasOwnCheck) services.AddHealthChecks().AddLeaderElection("work", name: "leader");
+        if (hasCall) services.AddTenureDiagnostics();
+        await using ServiceProvider host = services.BuildServiceProvider();
+
+        (await host.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries.Keys.ShouldBe([check]);
+        host.GetRequiredService<IOptions<MetricsOptions>>().Value.Rules.Select(rule => rule.MeterName)
+            .ShouldBe([TenureDiagnostics.MeterName]);
     }
 
     private HealthStatus Status() => CheckAsync().GetAwaiter().GetResult().Status;
