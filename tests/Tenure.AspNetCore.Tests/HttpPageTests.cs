@@ -44,13 +44,9 @@ public sealed class HttpPageTests : IAsyncLifetime
         using LeaderElection election = LeaderElection.CreateInMemory("report", new InMemoryElections());
         await using Leadership leadership = await election.CampaignAsync();
         ConfigurationManager settings = new() { ["Reports:Url"] = server.Urls.Single(), ["Reports:Key"] = "worker" };
-        using CancellationTokenSource lost = new();
 
-        Task work = new NightlyReport(settings).RunAsync(leadership, lost.Token);
+        await new NightlyReport(settings).RunAsync(leadership, default);
 
-        await Eventually.IsTrueAsync("the report is stored", () => File.Exists(Stored));
-        await lost.CancelAsync();
-        await Should.ThrowAsync<OperationCanceledException>(work);
         File.ReadAllText(Stored).ShouldBe("""{"Total":42}""");
         await _reports.RaiseAsync(FencingToken.Create("report", leadership.Token.Number + 1, "next"));
         await Should.ThrowAsync<FenceRefusedException>(new NightlyReport(settings).RunAsync(leadership, default));

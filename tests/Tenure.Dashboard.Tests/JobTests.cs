@@ -22,7 +22,7 @@ public sealed class JobTests(Browser browser)
         await damaged.OpenRecord("schedule").TryWriteAsync("schedule 1\n<script>throw 1</script>"u8.ToArray(), expected: null, default);
         await using OpenPage open = await OpenPage.OpenAsync(
             chromium, cluster.Members[0].ClientUrl, new() { ViewportSize = new() { Width = 1100, Height = 700 }, TimezoneId = "UTC" });
-        const string Report = "#job-rows tr[data-key=report]";
+        const string Report = "#job-rows tr[data-key^=report]";
 
         await open.ShowsAsync(Report, "0 0 29 2 * (UTC)none yetin ");
         (await open.Page.GetAttributeAsync($"{Report} time", "title")).ShouldStartWith("Feb 29");

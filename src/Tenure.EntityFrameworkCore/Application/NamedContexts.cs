@@ -128,21 +128,6 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         }
     }
 
-    private static T InScope<T>(IServiceProvider host, Func<IServiceProvider, T> read)
-    {
-        using IDisposable outside = Leadership.Leave();
-        AsyncServiceScope scope = host.CreateAsyncScope();
-        try
-        {
-            return read(scope.ServiceProvider);
-        }
-        finally
-        {
-            // A context may depend on a service that has only DisposeAsync.
-            Synchronously.Run(() => scope.DisposeAsync().AsTask());
-        }
-    }
-
     /// <summary>
     /// Returns the class of the context that a work uses in this scope. A tenant's work belongs in its own database, if it has one beside
     /// the catalog's.
@@ -161,7 +146,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     {
         foreach (Type type in Types) ContextWait.UntilCreatable(host, type);
         // A test may have moved only some contexts to memory.
-        var located = InScope(host, Locate).OrderBy(each => !each.Database.IsRelational).ToArray();
+        var located = OwnScope.Read(host, Locate).OrderBy(each => !each.Database.IsRelational).ToArray();
         if (located is not [var first, ..]) return new(Types.First(), Database: null, SearchPaths: 0);
         located = [.. located.Where(each => each.Database.IsRelational)];
         if (located.FirstOrDefault(each => each.Database != first.Database).Context is not { } other)

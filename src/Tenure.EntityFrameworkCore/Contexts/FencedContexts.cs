@@ -55,27 +55,27 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
     private Dictionary<Type, SqlFence> FindFences(string election)
     {
         Dictionary<Type, SqlFence> fences = _registrations[election].ToDictionary(each => each.Context, each => each.Fence(host));
-        foreach (FenceRegistration registration in _registrations[election])
-            Synchronously.Run(() => AddNeighborsAsync(registration, fences));
+        foreach (FenceRegistration named in _registrations[election])
+        {
+            ContextWait.UntilCreatable(host, named.Context);
+            foreach (Type type in OwnScope.Read(host, scope => FindNeighbors(named, registered.Except(fences.Keys), scope)))
+                fences.Add(type, named.Fence(host));
+        }
+
         return fences;
     }
 
     /// <summary>
-    /// Gives the named context's fence to the other contexts of its database. A context that reaches the database under another name is
-    /// missed, and its first write is reported.
+    /// Returns the other contexts of the named one's database, which get its fence. A context that reaches the database under another
+    /// name is missed, and its first write is reported.
     /// </summary>
-    private async Task AddNeighborsAsync(FenceRegistration named, Dictionary<Type, SqlFence> fences)
+    private Type[] FindNeighbors(FenceRegistration named, IEnumerable<Type> others, IServiceProvider scope)
     {
-        ContextWait.UntilCreatable(host, named.Context);
-        using IDisposable outside = Leadership.Leave();
-        await using AsyncServiceScope scope = host.CreateAsyncScope();
-        Location? database = Locate(scope.ServiceProvider, named.Context);
-        foreach (Type type in registered.Where(type => !fences.ContainsKey(type) && Locate(scope.ServiceProvider, type) == database))
-        {
-            fences.Add(type, named.Fence(host));
-            if (database is not null)
-                DatabaseGuards.CheckModel((DbContext)scope.ServiceProvider.GetRequiredService(type), named.Fence(host), host);
-        }
+        Location? database = Locate(scope, named.Context);
+        Type[] neighbors = [.. others.Where(type => Locate(scope, type) == database)];
+        if (database is null) return neighbors;
+        foreach (Type type in neighbors) DatabaseGuards.CheckModel((DbContext)scope.GetRequiredService(type), named.Fence(host), host);
+        return neighbors;
     }
 
     internal sealed record Location(SqlProvider? Provider, string Server, string Database, bool IsRelational = true);

@@ -30,7 +30,6 @@ internal static partial class TenureDialect
         Event(19, Campaigned, "Election '{election}': '{name}' is campaigning", "name=candidate"),
         Event(2, Resigned, "Election '{election}': resigning the leadership with token {token}"),
         Event(16, Resigned, "Election '{election}': a preferred candidate waits; handing over the leadership with token {token}"),
-        Event(10, Resigned, "Election '{election}': the leader's work has finished; resigning the leadership with token {token}"),
         Event(9, Resigned, "Election '{election}': the leader's work threw an exception; resigning the leadership with token {token}",
             states: Threw),
         Event(262, Resigned, "Election '{election}': a group has started under this name, so the work of token {token} stops"),
@@ -120,7 +119,6 @@ internal static partial class TenureDialect
         Job(323, JobBlocked, "': tick {tick} ignores its cancellation and still runs", "a run ignored its cancellation"),
         Job(361, JobBlocked, "' is disabled on this replica", "the job is disabled"),
         Event(347, JobBlocked, "Job set '{set}': job '{election}' is not enabled on this replica", "election=job", "the job is disabled"),
-        Event(346, JobBlocked, "': job '{election}' does not run until its source is corrected", "election=job", "its schedule is invalid"),
         Event(340, Campaigned, "Job set '{election}': '{name}' has {count} jobs and {sources} sources, and runs up to", "name=candidate"),
     ];
 
@@ -161,6 +159,7 @@ internal static partial class TenureDialect
         new(Seen, "waiting: '{who}' leads '{election}' with token {token}"),
         new(Lost, "the leadership of '{election}' was lost: {reason...}"),
         new(Lost, "the leadership of '{election}' was about to expire: {reason...}"),
+        new(Resigned, "Election '{election}': the leader's work has finished; resigning the leadership with token {token}"),
         new(Named, "member {name} ({who}) serves clients at"),
         new(WriteRefused, "refused: the token {token} is lower than the highest so far, {highest} of"),
         new(WriteRefused, "refuses the token {scope}#{token}@{who}: it was replaced by the token {scope}#{highest}@{other}"),
@@ -169,7 +168,7 @@ internal static partial class TenureDialect
         new(Seen, "This member is {role} in term {term}; the leader is {who}"),
         new(PeerRefused, "The connection to the leader {other} has closed, and its port refuses new ones"),
         .. Dialect.Routines(
-            "Job '{job}': tick ", "Job set '{set}': ", "': before it resigns",
+            "Job '{job}': tick ", "Job set '{set}': ", "': before it resigns", "only the next leader runs it again",
             "' was renamed, and keeps the election '", ". This is normal while a change is deployed",
             " jobs that cannot be read, such as '",
             "': the backend of '{record}' can lose writes: ",

@@ -93,7 +93,9 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
     /// <summary>When this replica has something to do as the leader.</summary>
     public long? DueAt(ScheduleState state, long now)
     {
-        if (!ScheduleConflict.Differs(Plan, state)) return JobScheduler.DueAt(Plan, state, now);
+        // A replica in doubt does not take the lease only to acknowledge a report.
+        ScheduleState known = IsInDoubt ? ScheduleConflict.Acknowledge(state) : state;
+        if (!ScheduleConflict.Differs(Plan, state)) return JobScheduler.DueAt(Plan, known, now);
         if (IsNew) return now;
         if (IsInDoubt) return null;
         return OpenReport(state, now) is { } report ? Math.Max(now, report.At + ScheduleConflict.ResponseTime + LeadTime) : null;

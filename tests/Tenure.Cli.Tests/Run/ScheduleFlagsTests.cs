@@ -62,6 +62,7 @@ public sealed class ScheduleFlagsTests
             Jitter = TimeSpan.FromSeconds(5),
             HistoryLength = 99,
             SkipWhileRunning = true,
+            KeepErrorMessages = false,
         });
     }
 

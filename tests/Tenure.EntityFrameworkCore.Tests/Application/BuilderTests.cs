@@ -53,7 +53,7 @@ public sealed class BuilderTests(OnSqlite server) : IClassFixture<OnSqlite>
     [Theory]
     [InlineData(true, false, "it names Shop and calls WithoutDatabase: remove one")]
     [InlineData(true, true, "it names Shop and calls WithoutDatabase: remove one")]
-    [InlineData(false, true, "MigrateAtStartup has no context to migrate")]
+    [InlineData(false, true, "MigrateAtStartup needs a SQL database")]
     public async Task WithoutDatabase_refuses_a_context_and_a_migration_in_either_order(bool hasContext, bool migrates, string text)
     {
         NewDatabase database = await server.NewDatabaseAsync();
