@@ -62,7 +62,7 @@ public sealed class TelemetryTests
         builder.Services.AddOpenTelemetry()
             .WithMetrics(metrics => metrics.AddMeter(TenureDiagnostics.MeterName))
             .WithTracing(traces => traces.AddSource(TenureDiagnostics.ActivitySourceName));
-        builder.Services.AddHealthChecks().AddLeaderElection("billing");
+        builder.Services.AddHealthChecks().AddLeaderElection("billing", tags: ["tenure", "billing"]);
         builder.Logging.AddTenureLedger(Path.Combine(logFolder, "ledger.jsonl"));
         using IHost host = builder.Build();
 
