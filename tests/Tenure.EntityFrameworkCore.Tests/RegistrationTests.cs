@@ -269,7 +269,7 @@ public sealed class RegistrationTests(SqliteDatabase database) : IClassFixture<S
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => database.Configure(optionsBuilder);
     }
 
-    private sealed class Unconfigured(DbContextOptions<Unconfigured>? options = null) : DbContext(options ?? new())
+    private sealed class Unconfigured(DbContextOptions<Unconfigured>? options = null) : TestContext(options)
     {
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => optionsBuilder.UseSqlite("Data Source=:memory:");
     }

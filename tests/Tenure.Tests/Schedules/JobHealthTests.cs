@@ -83,7 +83,8 @@ public sealed class JobHealthTests : IAsyncLifetime
 
         await _job.Job.ResetAsync();
         await IsHealthyAsync(host);
-        (await _job.Job.GetStatusAsync())!.NextTick.ShouldBe(DateTimeOffset.Parse("2026-03-08T02:30:00Z"));
+        await Eventually.IsTrueAsync("a replica has stored the next tick", async token =>
+            (await _job.Job.GetStatusAsync(token))!.NextTick == DateTimeOffset.Parse("2026-03-08T02:30:00Z"));
     }
 
     private static Task IsHealthyAsync(IHost host) => SetReplicas.HealthAsync(host, health => health.Status == HealthStatus.Healthy);
