@@ -69,6 +69,21 @@ public abstract partial class WriteTests<TDatabase>
     }
 
     [SkippableFact]
+    public async Task Nothing_is_written_after_ExecuteFenced_has_lost_its_connection()
+    {
+        await using Leader leader = await Leader.StartAsync(database);
+
+        await Should.ThrowAsync<Exception>(() => leader.InWorkAsync(shop => shop.Database.ExecuteFencedAsync(async _ =>
+        {
+            DbConnection connection = shop.Database.GetDbConnection();
+            await connection.CloseAsync();
+            await Dapper.SqlMapper.ExecuteAsync(connection, "INSERT INTO orders (text) VALUES ('alone')");
+        })));
+
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
     public async Task A_claim_names_its_misuses_and_does_not_commit_after_it_was_rolled_back()
     {
         await using Leader leader = await Leader.StartAsync(database);
