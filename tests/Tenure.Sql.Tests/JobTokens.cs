@@ -2,13 +2,13 @@ namespace Tenure.Sql.Tests;
 
 internal static class JobTokens
 {
-    /// <summary>Returns the token of a job that is registered under another name, and whose leaderships last for many ticks.</summary>
+    /// <summary>Returns the token of a set's job.</summary>
     public static FencingToken Create(string registration, string job, long number) =>
-        Create(new TokenOrigin(registration, LeadsPerRun: false), job, number);
+        Create(new TokenOrigin(registration), job, number);
 
     /// <summary>Returns the token of a set's job whose raise waits for those of others.</summary>
     public static FencingToken InBurst(string set, string job, long number) =>
-        Create(new TokenOrigin(set, LeadsPerRun: true) { IsInBurst = true }, job, number);
+        Create(new TokenOrigin(set) { IsInBurst = true }, job, number);
 
     private static FencingToken Create(TokenOrigin origin, string job, long number)
     {

@@ -61,9 +61,9 @@ public sealed class FencingTokenTests
         FencingToken token = FencingToken.Create("report", 1, "a");
         token.Registration.ShouldBe("report");
 
-        token.SetOrigin(new TokenOrigin("shop", LeadsPerRun: true));
+        token.SetOrigin(new TokenOrigin("shop"));
 
-        Should.Throw<InvalidOperationException>(() => token.SetOrigin(new TokenOrigin("billing", LeadsPerRun: true)));
+        Should.Throw<InvalidOperationException>(() => token.SetOrigin(new TokenOrigin("billing")));
         token.Registration.ShouldBe("shop");
     }
 }

@@ -36,7 +36,7 @@ internal sealed class SeedStep(
     public override async Task<WorkOutcome> ExecuteAsync(StepAttempt attempt)
     {
         // As for a job of a set, the owner's fence adds a row for this election, and its guards accept the token.
-        attempt.Run.Leadership.Admit(new TokenOrigin(Owner, LeadsPerRun: true));
+        attempt.Run.Leadership.Admit(new TokenOrigin(Owner));
         StepTransaction transaction = new(this, attempt);
         WorkOutcome outcome = await attempt.Run.ExecuteAsync(
             attempt.Hosted.WorkServices,

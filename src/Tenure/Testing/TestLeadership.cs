@@ -89,7 +89,7 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
         lock (Gate) number = _lastNumber = Math.Max(_lastNumber, above) + 1;
         FencingToken token = FencingToken.Create(scope, number, holder) with { Writes = writes };
         bool isOfJobSet = scope != _hosted.Name && !_hosted.Registration.HasPartitions;
-        if (isOfJobSet) token.SetOrigin(new TokenOrigin(_hosted.Name, LeadsPerRun: true));
+        if (isOfJobSet) token.SetOrigin(new TokenOrigin(_hosted.Name));
         return token;
     }
 

@@ -246,7 +246,7 @@ public abstract class UnprovisionedTests<TDatabase>(TDatabase database) : IClass
         if (_disposables is []) await OpenAsync();
         Leadership leadership = await Backend.WinAsync(kind == "election" ? "shop" : "other");
         _disposables.Add(leadership);
-        if (kind == "job") leadership.Admit(new TokenOrigin("shop", LeadsPerRun: true));
+        if (kind == "job") leadership.Admit(new TokenOrigin("shop"));
         if (kind is "election" or "job") return (new SqlFence("shop", Options(lockSeconds)), leadership.Token);
         Leadership partition = Backend.Under(leadership, "shop/0");
         _disposables.Add(partition);

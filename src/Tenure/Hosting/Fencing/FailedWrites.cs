@@ -68,7 +68,7 @@ internal sealed class FailedWrites(LeaderElection election) : IWorkloadMonitor
         foreach (KeyValuePair<string, Failure> entry in _failures)
         {
             Failure failure = entry.Value;
-            bool mayWriteAgain = failure.Leadership.Token.Origin?.LeadsPerRun == true
+            bool mayWriteAgain = failure.Leadership.Token.Origin is not null
                 ? election.Runtime.Time.GetElapsedTime(failure.At) < AfterRun
                 : failure.Leadership.Left > TimeSpan.Zero;
             if ((failure.IsTransient || !mayWriteAgain) && IsQuietSince(failure)) _failures.TryRemove(entry);

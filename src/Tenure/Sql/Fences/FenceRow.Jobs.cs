@@ -20,7 +20,7 @@ internal sealed partial class FenceRow
     /// <summary>Precedes a transaction that the caller commits, after which nobody calls <see cref="UnmarkAsync"/>.</summary>
     public void ThrowIfMarksWouldStay(FencingToken token)
     {
-        if (token.Origin is not { LeadsPerRun: true } || Provider.FindPoolFix(connection) is not { } fix) return;
+        if (token.Origin is null || Provider.FindPoolFix(connection) is not { } fix) return;
         string problem = $"The next tick of the job '{scope}' would terminate this connection, even while a request uses it. Write with "
             + $"an injected DbConnection or DbDataSource, or with {nameof(SqlFence.ExecuteAsync)}. To commit on this one, {fix}";
         FailedWrites.Report(token, problem);

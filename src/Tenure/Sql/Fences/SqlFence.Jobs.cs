@@ -2,15 +2,15 @@ using System.Data.Common;
 
 namespace Tenure;
 
-// The fences of the jobs that are registered under this fence's name: those of a job set, or one that was renamed.
+// The fences of the jobs that are registered under this fence's name: those of an application, and its seeds.
 public sealed partial class SqlFence
 {
     /// <summary>Whether a host has registered this object for such jobs, so that its own log stays empty.</summary>
     internal bool ServesJobs { get; init; }
 
     /// <summary>Whether the token is a job's that needs nothing but its own row, in a database that may raise many together.</summary>
-    internal bool CanRaiseTogether(FencingToken? token) =>
-        token is { Origin.LeadsPerRun: true, OtherKindBelow: 0 } && !IsGroup && TargetOf(token).Kind == FenceRowKind.Job
+    internal bool CanRaiseTogether(FencingToken token) =>
+        token is { Origin: not null, OtherKindBelow: 0 } && !IsGroup && TargetOf(token).Kind == FenceRowKind.Job
         && FenceRow.MembershipKeyOf(Scope, token.Scope).Length <= FenceTable.MaxScopeLength
         && _sharedTable is not { Partitions.RaiseJobs: null };
 

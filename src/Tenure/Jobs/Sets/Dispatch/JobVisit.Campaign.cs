@@ -73,7 +73,7 @@ internal sealed partial class JobVisit
         try
         {
             await using Leadership leadership = await _record.Candidate.CampaignAsync(over.Token);
-            leadership.Admit(new TokenOrigin(dispatcher.Set.Name, LeadsPerRun: true));
+            leadership.Admit(new TokenOrigin(dispatcher.Set.Name));
             await TimedRaise.RaiseAsync(dispatcher.Site.Fences, leadership.Token, Runtime, over.Token);
         }
         catch (OperationCanceledException) when (_yielding.IsCancellationRequested)

@@ -77,7 +77,7 @@ internal sealed partial class JobVisit : IScheduleOwner
         };
         try
         {
-            leadership.Admit(new TokenOrigin(dispatcher.Set.Name, LeadsPerRun: true) { IsInBurst = _slot.State == SlotState.Ahead });
+            leadership.Admit(new TokenOrigin(dispatcher.Set.Name) { IsInBurst = _slot.State == SlotState.Ahead });
             JobLeader leader = new(_record.Candidate, runner, job.Definition.Work) { SharedFailures = dispatcher.Set.Context.Failures };
             Task leading = leader.RunAsync(dispatcher.Site, leadership, stopping);
             dispatcher.LeadingBegan?.Invoke(leadership, leading);
