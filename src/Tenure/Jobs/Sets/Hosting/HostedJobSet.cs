@@ -23,10 +23,9 @@ internal sealed class HostedJobSet
 
         Dictionary<string, string> names = NamesOfOtherWork();
         List<JobDefinition> definitions = [];
-        Dictionary<JobRegistration, JobDefinition> shared = [];
         foreach (JobRegistration job in workload.Jobs.Values)
         {
-            JobDefinition definition = DefineOrShare(job, workload, shared);
+            JobDefinition definition = Define(job, workload.OptionsOf(job));
             BrokenOptionsException.ThrowIfAny(job.Name, definition.Options, ClaimNames(definition, workload, names));
             if (hosted.FurtherFences.Contains(job.Name)) definition = WithFixedName(definition);
             bool readsSchedule = definition.Plan is not null && workload.Schedules.ContainsKey(job.Name);
@@ -120,17 +119,6 @@ internal sealed class HostedJobSet
         }
 
         return names;
-    }
-
-    /// <summary>Thousands of jobs that differ only in their names need one validation and one timetable.</summary>
-    private JobDefinition DefineOrShare(
-        JobRegistration job, JobSetWorkload workload, Dictionary<JobRegistration, JobDefinition> shared)
-    {
-        bool mayHaveOwnOptions = job.Configure is not null || workload.Configurations.Count > 0;
-        if (mayHaveOwnOptions) return Define(job, workload.OptionsOf(job));
-        JobRegistration key = job with { Name = "" };
-        if (shared.TryGetValue(key, out JobDefinition? alike)) return alike with { Name = job.Name };
-        return shared[key] = Define(job, workload.OptionsOf(job));
     }
 
     private JobDefinition Define(JobRegistration job, ScheduleOptions options)
