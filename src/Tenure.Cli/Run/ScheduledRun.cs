@@ -24,7 +24,7 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
     public async Task RunAsync(IReadOnlyList<string> words, string machineLock, CancellationToken stopping)
     {
         TimeProvider time = TimeProvider.System;
-        SingleJob job = new(election, schedule, election.Clock.Checked(time), election.Logger, runsCommands: true);
+        SingleJob job = new(election, schedule, election.Clock.Checked(time), runsCommands: true);
         await using ScheduledCommand command = new(
             () => GuardedCommand.Prepare(words, machineLock, election.Name, election),
             time,

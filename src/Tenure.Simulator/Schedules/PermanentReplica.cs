@@ -13,7 +13,7 @@ internal sealed class PermanentReplica : ScheduleCandidate
     public PermanentReplica(
         RecordWorld world, ScheduleScenario job, ScheduleChecker checker, string name, ProcessClock clock)
         : base(world, job, checker, name, clock, RecordScenario.Election) =>
-        _job = new SingleJob(Election, job.OptionsFor(Cadence), Time, Election.Logger);
+        _job = new SingleJob(Election, job.OptionsFor(Cadence), Time);
 
     protected override ScheduleState? Known => _job.Runner.Remembered;
 

@@ -30,10 +30,11 @@ public sealed class OwnCandidateTests : IDisposable
     }
 
     [Fact]
-    public async Task Each_outage_of_a_jobs_record_is_one_warning_in_the_log_of_the_host()
+    public async Task Each_outage_of_a_jobs_record_is_one_warning_in_the_log_of_its_candidate()
     {
         using LineLog log = new();
-        ScheduleJournal journal = new(_own, new ScheduleOptions { Expression = "@daily" }.ToPlan(_own.Options), log);
+        using LeaderElection election = LeaderElection.CreateInMemory("job", _elections, loggerFactory: log);
+        ScheduleJournal journal = new(election, new ScheduleOptions { Expression = "@daily" }.ToPlan(election.Options));
         LeaderElectionException failure = new("no route", isTransient: true);
 
         journal.RequestFailed(failure);

@@ -14,7 +14,7 @@ public sealed class LocalPauseTests
         builder.Services.AddLeaderElection("job").UseLocal(folder.FullName);
         using IHost host = builder.Build();
         LeaderElection election = host.Services.Election("job");
-        SingleJob job = new(election, new() { Expression = "@daily" }, TimeProvider.System, election.Logger);
+        SingleJob job = new(election, new() { Expression = "@daily" }, TimeProvider.System);
         ScheduledJob controls = new(election);
         await using Leadership leadership = await election.CampaignAsync();
         Task running = job.Runner.RunAsync(leadership, (run, _) => run.ExecuteAsync(_ => Task.CompletedTask), default);

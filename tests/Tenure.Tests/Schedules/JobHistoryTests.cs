@@ -123,10 +123,11 @@ public sealed class JobHistoryTests : IDisposable
         options.Attempts = 1;
         options.Missed = MissedTicks.All;
         _clock.Advance(TimeSpan.FromDays(days));
-        LeaderElection election = _store.Open("job");
+        LeaderElection election = _store.Open("job", _log);
         using CancellationTokenSource done = new();
         await using Leadership leadership = await election.CampaignAsync();
-        ScheduleRunner runner = new(new Owner(done.Token), election, options, _clock, _log);
+        SchedulePlan plan = options.ToPlan(election.Options) with { Election = election.Name };
+        ScheduleRunner runner = new(new Owner(done.Token), election, options, _clock, plan);
         await runner.RunAsync(leadership, (run, _) => run.ExecuteAsync(WorkAsync), default).WaitAsync(Eventually.Deadline);
 
         async Task WorkAsync(CancellationToken lost)

@@ -44,7 +44,7 @@ public sealed class JobTelemetryTests : IAsyncLifetime
     {
         using LeaderElection tenant = (await _job.StartAsync()).Services.Election("shop").OpenJob("report:acme");
         SchedulePlan plan = new ScheduleOptions { Expression = "@daily" }.ToPlan(tenant.Options) with { Set = "shop" };
-        ScheduleJournal journal = new(tenant, plan, tenant.Logger) { ScheduleName = "acme" };
+        ScheduleJournal journal = new(tenant, plan) { ScheduleName = "acme" };
 
         journal.Started(
             new(Tick: 0, 1, IsManual: false, "a", Started: 2000, null, RunStatus.Running, null), token: 1).Dispose();

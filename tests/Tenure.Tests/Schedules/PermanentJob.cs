@@ -9,7 +9,7 @@ internal sealed class PermanentJob(
     LeaderElection election, ScheduleOptions options, TimeProvider clock, Func<IServiceProvider, Tick, CancellationToken, Task> work)
     : BackgroundService
 {
-    private readonly SingleJob _job = new(election, options, clock, election.Logger);
+    private readonly SingleJob _job = new(election, options, clock);
 
     public static void AddTo(
         LeaderElectionBuilder election, ScheduleOptions options, Func<IServiceProvider, Tick, CancellationToken, Task> work) =>

@@ -36,7 +36,7 @@ internal sealed class SingleReplica(Shop shop, Release release, string name)
     {
         JobFacts facts = Shop.Jobs[Election.Name];
         ScheduleOptions options = facts.Policy.ToOptions(Release.Jobs[facts.Name].Expression, formerName: null);
-        SingleJob job = new(Election, options, Time, Logger);
+        SingleJob job = new(Election, options, Time);
         await job.TakePartAsync(CampaignAsync, stopping);
 
         async Task CampaignAsync()

@@ -15,7 +15,7 @@ internal sealed class RunScope : IDisposable
     private readonly Activity? _activity;
     private IDisposable? _logScope;
 
-    public RunScope(LeaderElection election, string job, ILogger logger, RunState run, long token, bool needsTraceId)
+    public RunScope(LeaderElection election, string job, RunState run, long token, bool needsTraceId)
     {
         string tick = RunText.Instant(run.Tick);
         // Each run is a trace of its own, also if the host was started within an activity.
@@ -27,7 +27,7 @@ internal sealed class RunScope : IDisposable
             .SetTag(TenureDiagnostics.AttemptTag, run.Attempt);
         // As for a request in ASP.NET Core, the id then links the log's lines. But a sampler would drop this activity's children.
         if (needsTraceId && !Untraced.HasSampler) _activity ??= new Activity(Name).Start();
-        UseLog(() => _logScope = BeginLogScope(logger, job, tick, run.Attempt));
+        UseLog(() => _logScope = BeginLogScope(election.Logger, job, tick, run.Attempt));
     }
 
     public void Ended(RunState run, Exception? failure)

@@ -5,9 +5,9 @@ using Tenure.Records;
 namespace Tenure.Jobs;
 
 /// <summary>Reports what happens to one candidate's job to the log, the metrics and the traces.</summary>
-internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan, ILogger logger)
+internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan)
 {
-    private readonly ILogger _log = logger == election.Logger ? election.Context.Log : new BackgroundLogger(logger, election.Runtime);
+    private readonly ILogger _log = election.Context.Log;
     private readonly string _job = plan.Name ?? election.Name;
     private ScheduleState? _last;
 
@@ -81,7 +81,7 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
         _log.RunStarted(_job, RunText.Instant(run.Tick), run.Attempt, token);
         // The tick of a requested run is its start, and a later attempt is delayed on purpose.
         if (run is { Attempt: 1, IsManual: false }) Instruments.StartDelay.Record((run.Started - run.Tick) / 1000.0, Tags);
-        return new RunScope(election, _job, logger, run, token, NeedsTraceId);
+        return new RunScope(election, _job, run, token, NeedsTraceId);
     }
 
     /// <param name="scope">What <see cref="Started"/> has returned.</param>

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Microsoft.Extensions.Logging;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
@@ -15,15 +14,13 @@ internal sealed class HistoryWriter
 
     private readonly LeaderElection _election;
     private readonly ScheduleOptions _options;
-    private readonly ILogger _log;
     private Task _written = Task.CompletedTask;
     private int _waiting;
 
-    private HistoryWriter(LeaderElection election, ScheduleOptions options, ILogger logger)
+    private HistoryWriter(LeaderElection election, ScheduleOptions options)
     {
         _election = election;
         _options = options;
-        _log = new BackgroundLogger(logger, election.Runtime);
     }
 
     /// <summary>The job's record as the leader last saw it.</summary>
@@ -33,12 +30,12 @@ internal sealed class HistoryWriter
     private TimeSpan FlushTime => TimeSpan.FromSeconds(_options.KeepOutput ? 10 : 3);
 
     /// <summary>Returns null if the job's record is all the history that the options need.</summary>
-    public static HistoryWriter? For(LeaderElection election, ScheduleOptions options, ILogger logger) =>
-        IsLong(options) || KeepsMessages(options) ? new HistoryWriter(election, options, logger) : null;
+    public static HistoryWriter? For(LeaderElection election, ScheduleOptions options) =>
+        IsLong(options) || KeepsMessages(options) ? new HistoryWriter(election, options) : null;
 
     /// <summary>Returns null if the job keeps no output.</summary>
     /// <param name="started">The job's record with the run's start.</param>
-    public OutputWriter? StartOutput(ScheduleState started) => _options.KeepOutput ? new OutputWriter(_election, started, _log) : null;
+    public OutputWriter? StartOutput(ScheduleState started) => _options.KeepOutput ? new OutputWriter(_election, started) : null;
 
     /// <param name="ended">The run with its result.</param>
     /// <param name="thrown">What the work threw.</param>
@@ -47,7 +44,7 @@ internal sealed class HistoryWriter
     {
         bool hasMessage = KeepsMessages(_options) && ended.Status == RunStatus.Failed
             && thrown is not (null or RunFailedException);
-        if (hasMessage) output ??= new OutputWriter(_election, Record!, _log);
+        if (hasMessage) output ??= new OutputWriter(_election, Record!);
         output?.Dispose();
         bool hasEntry = hasMessage || IsLong(_options);
         if (!hasEntry && output is null) return;
@@ -109,5 +106,5 @@ internal sealed class HistoryWriter
         }
     }
 
-    private void Log(RunState run, string reason) => _log.HistoryNotWritten(_election.Name, RunText.Instant(run.Tick), reason);
+    private void Log(RunState run, string reason) => _election.Context.Log.HistoryNotWritten(_election.Name, RunText.Instant(run.Tick), reason);
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Microsoft.Extensions.Logging;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
@@ -16,18 +15,15 @@ internal sealed class OutputWriter : IDisposable
     private readonly CancellationTokenSource _ended = new();
     private readonly LeaderElection _election;
     private readonly ScheduleState _job;
-    private readonly ILogger _log;
     private readonly OutputDocument _record;
     private bool _hasWarned;
 
     /// <param name="election">The job's candidate.</param>
     /// <param name="started">The job's record with the run's start.</param>
-    /// <param name="log">It neither blocks nor throws.</param>
-    public OutputWriter(LeaderElection election, ScheduleState started, ILogger log)
+    public OutputWriter(LeaderElection election, ScheduleState started)
     {
         _election = election;
         _job = started;
-        _log = log;
         _record = new OutputDocument(election);
         Buffer = new OutputBuffer(election.Runtime.Time);
         _ = StoreChangesAsync();
@@ -56,7 +52,7 @@ internal sealed class OutputWriter : IDisposable
             bool isSuperseded = run.Status == RunStatus.Running && _ended.IsCancellationRequested;
             if (isSuperseded || Interlocked.Exchange(ref _hasWarned, true)) return false;
             string reason = exception is OperationCanceledException ? "the backend did not respond in time" : exception.Message;
-            _log.OutputNotStored(_election.Name, RunText.Instant(run.Tick), reason);
+            _election.Context.Log.OutputNotStored(_election.Name, RunText.Instant(run.Tick), reason);
             return false;
         }
     }

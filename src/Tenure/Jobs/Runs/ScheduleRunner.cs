@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using Microsoft.Extensions.Logging;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
@@ -38,19 +37,16 @@ internal sealed class ScheduleRunner
     /// <param name="election">The job's candidate.</param>
     /// <param name="options">Valid options.</param>
     /// <param name="clock">The clock of the ticks. Leases and timeouts follow the election's clock.</param>
-    /// <param name="logger">Receives the job's events; by default the candidate's logger does.</param>
-    /// <param name="plan">The plan of these options, if the caller has one.</param>
+    /// <param name="plan">The plan of these options.</param>
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
-    public ScheduleRunner(
-        IScheduleOwner owner, LeaderElection election, ScheduleOptions options, TimeProvider clock, ILogger? logger = null,
-        SchedulePlan? plan = null)
+    public ScheduleRunner(IScheduleOwner owner, LeaderElection election, ScheduleOptions options, TimeProvider clock, SchedulePlan plan)
     {
         _owner = owner;
         _election = election;
         _clock = clock;
-        _plan = plan ?? options.ToPlan(election.Options) with { Election = election.Name };
-        _journal = new ScheduleJournal(election, _plan, logger ?? election.Logger) { NeedsTraceId = options.KeepOutput };
-        _history = HistoryWriter.For(election, options, logger ?? election.Logger);
+        _plan = plan;
+        _journal = new ScheduleJournal(election, plan) { NeedsTraceId = options.KeepOutput };
+        _history = HistoryWriter.For(election, options);
         _record = new ScheduleDocument(election);
         Health = election.Health;
     }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Microsoft.Extensions.Logging;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
@@ -8,7 +7,7 @@ namespace Tenure.Jobs;
 /// Warns if replicas give one name different schedules. A standby compares the record with its own plan, and reports a
 /// difference there. The leader sees that report, because it watches the record anyway.
 /// </summary>
-internal sealed class ConflictWatch(LeaderElection election, SchedulePlan plan, TimeProvider clock, ILogger logger)
+internal sealed class ConflictWatch(LeaderElection election, SchedulePlan plan, TimeProvider clock)
 {
     /// <summary>A candidate without a rival has usually won by then, and needs no read.</summary>
     private static readonly TimeSpan FirstCheck = TimeSpan.FromSeconds(2);
@@ -77,6 +76,6 @@ internal sealed class ConflictWatch(LeaderElection election, SchedulePlan plan, 
     private void LogOnce(string expression, string timeZone, ScheduleState state)
     {
         string other = $"{expression} {timeZone}";
-        if (Interlocked.Exchange(ref _logged, other) != other) logger.LogConflict(plan, state);
+        if (Interlocked.Exchange(ref _logged, other) != other) election.Context.Log.LogConflict(plan, state);
     }
 }

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
@@ -8,26 +7,22 @@ internal sealed class SingleJob : IScheduleOwner
 {
     private readonly LeaderElection _election;
     private readonly bool _isEnabled;
-    private readonly ILogger _backgroundLog;
     private readonly ConflictWatch _conflicts;
     private readonly PauseKeeper _pause = new();
 
     /// <param name="election">The candidate in the job's election.</param>
     /// <param name="options">Valid options.</param>
     /// <param name="clock">The clock of the ticks.</param>
-    /// <param name="logger">Receives the job's events.</param>
     /// <param name="runsCommands">See <see cref="ScheduleRunner.RunsCommands"/>.</param>
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
-    public SingleJob(
-        LeaderElection election, ScheduleOptions options, TimeProvider clock, ILogger logger, bool runsCommands = false)
+    public SingleJob(LeaderElection election, ScheduleOptions options, TimeProvider clock, bool runsCommands = false)
     {
         _election = election;
         _isEnabled = options.Enabled;
-        _backgroundLog = new BackgroundLogger(logger, election.Runtime);
         Moment given = new(clock);
         SchedulePlan plan = options.ToPlan(election.Options) with { Election = election.Name, Since = given.Instant };
-        _conflicts = new ConflictWatch(election, plan, clock, _backgroundLog);
-        Runner = new(this, election, options, clock, logger, plan) { Given = given, RunsCommands = runsCommands };
+        _conflicts = new ConflictWatch(election, plan, clock);
+        Runner = new(this, election, options, clock, plan) { Given = given, RunsCommands = runsCommands };
     }
 
     public ScheduleRunner Runner { get; }
@@ -65,7 +60,7 @@ internal sealed class SingleJob : IScheduleOwner
     {
         if (!_isEnabled)
         {
-            _backgroundLog.JobDisabled(_election.Name);
+            _election.Context.Log.JobDisabled(_election.Name);
             await _election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stopping);
         }
 

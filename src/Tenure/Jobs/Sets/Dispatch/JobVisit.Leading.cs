@@ -68,7 +68,7 @@ internal sealed partial class JobVisit : IScheduleOwner
     {
         _leadingSince = Runtime.Time.GetTimestamp();
         SchedulePlan plan = _record.Known.Rules!.Plan;
-        ScheduleRunner runner = new(this, _record.Candidate, job.Definition.Options, dispatcher.Clock, logger: null, plan)
+        ScheduleRunner runner = new(this, _record.Candidate, job.Definition.Options, dispatcher.Clock, plan)
         {
             AlreadyRead = _record.LastRead,
             ScheduleName = job.Definition.ScheduleName,

@@ -160,8 +160,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         return isFree;
     }
 
-    private ScheduleJournal JournalOf(SchedulePlan plan) =>
-        new(Candidate, plan, Candidate.Logger) { ScheduleName = _definition.ScheduleName };
+    private ScheduleJournal JournalOf(SchedulePlan plan) => new(Candidate, plan) { ScheduleName = _definition.ScheduleName };
 
     private void CreateRules()
     {
