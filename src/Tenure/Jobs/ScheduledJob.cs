@@ -17,7 +17,7 @@ public sealed class ScheduledJob
 {
     private readonly ILeaderElection _owner;
     private readonly TimeProvider _clock;
-    private readonly Func<SchedulePlan?>? _registered;
+    private readonly JobSet? _set;
 
     /// <summary>Opens the job of an election. It sends nothing yet, and needs no campaign.</summary>
     /// <param name="election">The job's election.</param>
@@ -35,24 +35,20 @@ public sealed class ScheduledJob
     /// <param name="owner">Any election at the job's service.</param>
     /// <param name="name">Any name of the job.</param>
     /// <param name="clock">The clock of the job's ticks.</param>
-    /// <param name="registered">Returns this host's plan, if it has the job. Until a renamed job's election is known,
-    /// the plan's election must be the former name.</param>
-    internal ScheduledJob(LeaderElection owner, string name, TimeProvider clock, Func<SchedulePlan?>? registered = null)
+    /// <param name="set">The set that opens it.</param>
+    internal ScheduledJob(LeaderElection owner, string name, TimeProvider clock, JobSet set)
     {
         Name = name;
         _owner = owner;
         _clock = clock;
-        _registered = registered;
+        _set = set;
     }
 
     /// <summary>The name with which the job was opened. It is that of its election, unless the job was renamed.</summary>
     public string Name { get; }
 
     /// <summary>Whether this host has the job, even if that is disabled or has a wrong schedule.</summary>
-    internal Func<bool>? IsDeclared { get; init; }
-
-    /// <summary>Null unless a <see cref="JobSet"/> has opened the job.</summary>
-    internal Func<CancellationToken, Task>? Refresh { get; init; }
+    private bool IsDeclared => _set?.FindDeclared(Name) is not null;
 
     private long Now => Timetable.Now(_clock);
 
@@ -79,7 +75,7 @@ public sealed class ScheduledJob
     /// </summary>
     /// <exception cref="FormatException">This job's schedule is not valid, so the last valid one stays in use.</exception>
     /// <exception cref="InvalidOperationException">This host could not read the schedule, or has no such job.</exception>
-    public Task RefreshAsync(CancellationToken cancellationToken = default) => Refresh?.Invoke(cancellationToken)
+    public Task RefreshAsync(CancellationToken cancellationToken = default) => _set?.RefreshJobAsync(Name, cancellationToken)
         ?? throw new InvalidOperationException($"Job '{Name}': to refresh its schedule, open it with JobSet.GetJob.");
 
     /// <summary>Returns the next tick and the last runs, or null if the job is not stored yet, or was removed.</summary>
@@ -242,7 +238,7 @@ public sealed class ScheduledJob
     private async Task<RemovalResult> TryRemoveAsync(CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        if (IsDeclared?.Invoke() == true) throw InUse("this application has registered it");
+        if (IsDeclared) throw InUse("this application has registered it");
         using JobHandle job = await ReadAsync(cancellationToken);
         if (job.State is null) throw NotFound();
         if (await job.GetLivingLeaderAsync(cancellationToken) is { } leader) throw InUse($"'{leader.CandidateId}' leads it");
@@ -257,7 +253,7 @@ public sealed class ScheduledJob
     private async Task ChangeAsync(Func<ScheduleState, ScheduleState> change, ActionTrace? trace, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        SchedulePlan? plan = _registered?.Invoke();
+        SchedulePlan? plan = _set?.FindPlan(Name);
         string? formerName = plan?.Election == Name ? null : plan?.Election;
         using JobHandle job = await JobAlias.OpenAsync(_owner, Name, formerName, cancellationToken);
         await job.ChangeAsync(stored => Task.FromResult<ScheduleState?>(change(Existing(stored))), trace, cancellationToken);
@@ -272,7 +268,7 @@ public sealed class ScheduledJob
     }
 
     private LeaderElectionException NotFound() => new(
-        $"Job '{Name}' does not exist: no replica has led it yet, or it was removed. " + (IsDeclared?.Invoke() == true
+        $"Job '{Name}' does not exist: no replica has led it yet, or it was removed. " + (IsDeclared
             ? "Here, it is disabled, or its schedule has not been read: see the health check"
             : "Check the name, and start a replica"),
         isTransient: false);

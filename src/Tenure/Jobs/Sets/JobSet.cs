@@ -40,14 +40,7 @@ public sealed class JobSet
     public ScheduledJob GetJob(string name)
     {
         FencingToken.ThrowIfNotName(name, nameof(name));
-        return new ScheduledJob(_election, name, _clock, FindPlan)
-        {
-            IsDeclared = () => _hosted?.Dispatcher.Find(name) is not null,
-            Refresh = cancellationToken => AnnounceAfterAsync(hosted => hosted.RefreshAsync(name, cancellationToken), cancellationToken),
-        };
-
-        SchedulePlan? FindPlan() =>
-            _hosted?.Dispatcher.Find(name) is { } job ? job.Definition.PlanIn(Name, job.Election ?? job.Definition.FormerName!) : null;
+        return new ScheduledJob(_election, name, _clock, this);
     }
 
     /// <summary>Opens one tenant's job.</summary>
@@ -78,6 +71,15 @@ public sealed class JobSet
     /// <exception cref="FormatException">It has found a changed schedule that is not valid. All other changes apply.</exception>
     public Task RefreshAsync(CancellationToken cancellationToken = default) =>
         AnnounceAfterAsync(hosted => hosted.RefreshAsync(cancellationToken), cancellationToken);
+
+    internal Task RefreshJobAsync(string name, CancellationToken cancellationToken) =>
+        AnnounceAfterAsync(hosted => hosted.RefreshAsync(name, cancellationToken), cancellationToken);
+
+    internal TrackedJob? FindDeclared(string name) => _hosted?.Dispatcher.Find(name);
+
+    /// <summary>Returns this host's plan for a job. Until a renamed job's election is known, the plan has its former name.</summary>
+    internal SchedulePlan? FindPlan(string name) =>
+        FindDeclared(name) is { } job ? job.Definition.PlanIn(Name, job.Election ?? job.Definition.FormerName!) : null;
 
     /// <summary>Returns this host's jobs as it last saw them. It sends nothing.</summary>
     internal IEnumerable<JobOverview> GetOverview() => _hosted!.Dispatcher.GetJobs().Select(_hosted.Monitor.Overview);
