@@ -15,9 +15,10 @@ namespace Tenure.EntityFrameworkCore;
 /// </summary>
 internal sealed class NamedContexts(HostedApplication application) : ApplicationDatabase(application.Name)
 {
-    private readonly OrderedDictionary<Type, ApplicationDatabase> _databases = [];
+    /// <summary>For each context, the function that creates its fence.</summary>
+    private readonly OrderedDictionary<Type, Func<IServiceProvider, SqlFence, SqlFenceOptions, IFence>> _contexts = [];
 
-    public IEnumerable<Type> Types => _databases.Keys;
+    public IEnumerable<Type> Types => _contexts.Keys;
 
     protected override IEnumerable<Func<IServiceProvider, DbConnection?>> WaysToConnect =>
         [.. base.WaysToConnect, .. Types.Select(type => (Func<IServiceProvider, DbConnection?>)(scope => ConnectionOf(scope, type)))];
@@ -25,8 +26,8 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     public void Add<TContext>()
         where TContext : DbContext
     {
-        if (!_databases.TryAdd(typeof(TContext), new ContextDatabase<TContext>(application.Name))) return;
-        if (_databases.Count == 1) application.Services.AddKeyedSingleton(application.Name, (host, _) => FindDefault(host));
+        if (!_contexts.TryAdd(typeof(TContext), EntityFrameworkLeaderElectionBuilderExtensions.CreateFence<TContext>)) return;
+        if (_contexts.Count == 1) application.Services.AddKeyedSingleton(application.Name, (host, _) => FindDefault(host));
         application.ForEachElection(
             election => election.FenceContexts<TContext>(host => host.GetRequiredKeyedService<SqlFence>(election.Name)));
     }
@@ -37,7 +38,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
         .. from type in Types let database = FencedContexts.Locate(scope, type) where database is not null select (type, database),
     ];
 
-    public override DbDataSource SourceIn(IServiceProvider host) => _databases[DefaultIn(host).Context].SourceIn(host);
+    public override DbDataSource SourceIn(IServiceProvider host) => SourceOf(host, DefaultIn(host).Context);
 
     public override DbDataSource? SourceOfElections(IServiceProvider host)
     {
@@ -59,7 +60,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     /// Creates the fence of each context, so that each is checked, and returns the default context's, which stands for all.
     /// </summary>
     public override IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
-        _databases.ToDictionary(each => each.Key, each => each.Value.CreateFence(host, fence, options))[DefaultIn(host).Context];
+        _contexts.ToDictionary(each => each.Key, each => each.Value(host, fence, options))[DefaultIn(host).Context];
 
     public override DbConnection CreateConnection(IServiceProvider scope)
     {
@@ -135,10 +136,13 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     private Type ContextIn(IServiceProvider scope)
     {
         DefaultContext shared = DefaultIn(scope);
-        if (application.Tenants is null || _databases.Count == 1) return shared.Context;
+        if (application.Tenants is null || _contexts.Count == 1) return shared.Context;
         return Locate(scope).FirstOrDefault(each => each.Database.IsRelational && each.Database != shared.Database).Context
             ?? shared.Context;
     }
+
+    private DbDataSource SourceOf(IServiceProvider host, Type context) =>
+        ApplicationClients.Find(host, application.Name, clients => clients.DatabaseOf(context));
 
     private DefaultContext DefaultIn(IServiceProvider host) => host.GetRequiredKeyedService<DefaultContext>(application.Name);
 
@@ -157,7 +161,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
 
         object? SearchPathOf(Type context)
         {
-            DbConnectionStringBuilder settings = new() { ConnectionString = _databases[context].SourceIn(host).ConnectionString };
+            DbConnectionStringBuilder settings = new() { ConnectionString = SourceOf(host, context).ConnectionString };
             return settings.TryGetValue("Search Path", out object? path) || settings.TryGetValue("SearchPath", out path) ? path : null;
         }
     }

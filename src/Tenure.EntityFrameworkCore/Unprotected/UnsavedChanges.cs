@@ -20,9 +20,9 @@ internal static class UnsavedChanges
     }
 
     /// <summary>Checks only the contexts in the tick's transaction, because the run may still use and save the others.</summary>
-    public static void Report(TickClaim? claim)
+    public static void Report(TickClaim claim)
     {
-        if (claim?.Attempt is not { } run) return;
+        if (claim.Attempt is not { } run) return;
         foreach (DbContext context in NearbyContexts.Of(run).All)
         {
             if (ContextState.Find(context)?.Joined == claim && ExistIn(context)) run.OnUnsavedChanges(context.GetType().DisplayName());
