@@ -106,5 +106,6 @@ internal sealed class HistoryWriter
         }
     }
 
-    private void Log(RunState run, string reason) => _election.Context.Log.HistoryNotWritten(_election.Name, RunText.Instant(run.Tick), reason);
+    private void Log(RunState run, string reason) =>
+        _election.Context.Log.HistoryNotWritten(_election.Name, RunText.Instant(run.Tick), reason);
 }
