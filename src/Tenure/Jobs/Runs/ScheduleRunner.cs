@@ -230,9 +230,7 @@ internal sealed class ScheduleRunner
         return true;
     }
 
-    /// <summary>
-    /// Notes that the leadership of a set's job has no run now. Only in a set is the job certain to be its leadership's only work.
-    /// </summary>
+    /// <summary>Notes that the leadership of a set's job has no run now.</summary>
     private void MarkIdle(Leadership leadership)
     {
         if (_plan.Set is not null) leadership.IdleSince = _election.Runtime.Clock.Now;

@@ -171,10 +171,7 @@ internal sealed class TickRun : IEndPolicy, IDisposable
         };
     }
 
-    /// <summary>
-    /// Notes that this run has read <see cref="Leadership.Lost"/>. Reads by the election's other works do not count, although they share
-    /// the leadership.
-    /// </summary>
+    /// <summary>Notes that this run has read <see cref="Leadership.Lost"/>. Reads outside its flow do not count.</summary>
     private void OnLostRead()
     {
         if (Current.Value == this) _watchesLoss = true;
