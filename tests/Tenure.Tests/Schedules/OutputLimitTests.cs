@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 
@@ -29,7 +28,7 @@ public sealed class OutputLimitTests
         LeaderElection election = store.Open("job");
         ConcurrentQueue<long> times = new([Stopwatch.GetTimestamp()]);
         store.BeforeWrite = _ => Task.Run(() => times.Enqueue(Stopwatch.GetTimestamp()));
-        using OutputWriter writer = new(election, Job, NullLogger.Instance);
+        using OutputWriter writer = new(election, Job);
         WeakReference first = AddLine(writer.Buffer);
 
         int lines = 1;
