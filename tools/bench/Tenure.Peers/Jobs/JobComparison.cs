@@ -26,6 +26,8 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
     /// <summary><see cref="Signal.Terminate"/> stands for a rolling deployment.</summary>
     private static readonly Signal[] Faults = [Signal.Kill, Signal.Stop, Signal.Terminate, Signal.Kill, Signal.Stop];
 
+    private static readonly Library[] Libraries = [Library.Tenure, Library.Quartz, Library.Hangfire];
+
     private static readonly Scheduler Set = new(Library.Tenure, IsTuned: false);
 
     private readonly List<ReplicaGroup> _groups = [];
@@ -128,7 +130,7 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
     /// <summary>The schedulers tick in different seconds, so none delays another. Hangfire's default is to poll every 15 s.</summary>
     private async Task<string> DelayAsync(int ticks)
     {
-        Scheduler[] schedulers = [.. Enum.GetValues<Library>().Select(library => new Scheduler(library, library == Library.Hangfire))];
+        Scheduler[] schedulers = [.. Libraries.Select(library => new Scheduler(library, library == Library.Hangfire))];
         await StartAsync(schedulers, replicas: 2, scheduler => new(1, EverySeconds(schedulers.Length, (int)scheduler.Library)));
         DateTimeOffset first = Soon, end = first.AddSeconds(ticks * schedulers.Length);
         await DelayUntilAsync(end.AddSeconds(1));
@@ -152,7 +154,7 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
             WHERE occurred IS NOT NULL GROUP BY faults.tick
             """;
         IEnumerable<Scheduler> schedulers =
-            Enum.GetValues<Library>().SelectMany(library => new Scheduler[] { new(library, false), new(library, true) });
+            Libraries.SelectMany(library => new Scheduler[] { new(library, false), new(library, true) });
         await StartAsync(schedulers, replicas: 2, _ => new(1, Workload.EachSecond));
         string[][] rows = await Task.WhenAll(_groups.Select(async (group, index) =>
         {
