@@ -194,7 +194,8 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         if (!usesOptions)
         {
             return "it does not use the options of AddDbContext. " + (TakesOptions()
-                ? $"Register it with services.AddDbContext<{name}>() in place of AddScoped, and pass its options on to its base class."
+                ? $"Register it with services.AddDbContext<{name}>() in place of AddScoped or any other registration, and pass its "
+                    + "options on to its base class."
                 : $"Give it a constructor that passes DbContextOptions<{name}> to its base class.");
         }
 

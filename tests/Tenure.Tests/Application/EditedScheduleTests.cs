@@ -33,6 +33,21 @@ public sealed class EditedScheduleTests : IAsyncLifetime
         await _shop.AdvanceAsync(hours: 24);
 
         _shop.Ticks.ShouldBe(["report 01:00", "report 02:00"]);
+        await _shop.Log.WaitForAsync("ScheduleRead", "'report' has the schedule '0 1 * * *' in UTC");
+    }
+
+    [Fact]
+    public async Task Two_failing_sources_are_one_kind_of_problem()
+    {
+        _isDown = true;
+        await _shop.StartAsync(tenure => tenure
+            .UseSchedule<Shop>("report", ReadAsync).AddJob<Shop>("report", "@daily", Shop.RecordAsync)
+            .UseSchedule<Shop>("digest", ReadAsync).AddJob<Shop>("digest", "@daily", Shop.RecordAsync));
+
+        foreach (string job in new[] { "report", "digest" })
+            await Should.ThrowAsync<InvalidOperationException>(() => _shop.Jobs.GetJob(job).RefreshAsync());
+
+        (await _shop.HealthAsync()).Data["problems"].ShouldBe("job_source_failing");
     }
 
     [Fact]

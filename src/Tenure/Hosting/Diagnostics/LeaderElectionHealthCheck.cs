@@ -17,7 +17,7 @@ internal sealed class LeaderElectionHealthCheck(LeaderElection election) : IHeal
 
         Dictionary<string, object> data = new() { ["election"] = election.Name, ["leads"] = token is not null };
         if (token is not null) data.Add("token", token.Value);
-        if (problems.Count > 0) data.Add("problems", string.Join(',', problems.Select(problem => problem.Kind)));
+        if (problems.Count > 0) data.Add("problems", string.Join(',', problems.Select(problem => problem.Kind).Distinct()));
         if (workload.Warnings.Count > 0) data.Add("warnings", string.Join(',', workload.Warnings.Select(each => each.Kind).Distinct()));
         foreach ((string key, object? value) in workload.Data)
         {

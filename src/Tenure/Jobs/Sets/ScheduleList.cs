@@ -175,6 +175,8 @@ internal sealed class ScheduleList(
         foreach ((string name, JobDefinition job) in changed) _jobs[name] = job;
 
         if (template.HasTenants) Context.Log.SourceChanged(Context.Name, template.Name, _jobs.Count, changed.Count, dropped.Length);
+        else if (_jobs[""] is { Rejection: null, Plan: { } plan })
+            Context.Log.ScheduleRead(Context.Name, Name, plan.Expression, plan.TimeZone);
         JobDefinition[] rejected = [.. changed.Values.Where(job => job.Rejection is not null)];
         foreach (JobDefinition job in rejected.Take(MaxLogged)) Context.Log.ScheduleInvalid(Context.Name, job.Name, job.Rejection!);
         return rejected;

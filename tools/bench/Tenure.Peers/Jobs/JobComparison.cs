@@ -17,6 +17,9 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
     /// <summary>Longer than a takeover of Quartz.NET with its defaults.</summary>
     private static readonly TimeSpan TakeoverTimeout = TimeSpan.FromSeconds(35);
 
+    /// <summary>A scheduler that is behind has not lost its ticks.</summary>
+    private static readonly TimeSpan BacklogTimeout = TimeSpan.FromMinutes(2);
+
     /// <summary>Quartz.NET reads its triggers every 30 s, and Tenure closes the spare connections of its start after 30 s.</summary>
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(40);
 
@@ -103,7 +106,7 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
 
         DateTimeOffset last = first.AddSeconds(ticks - 1);
         await DelayUntilAsync(last);
-        await group.WaitUntilAsync(TakeoverTimeout, $"SELECT count(*) >= {ticks} FROM {Effects}", first, last);
+        await group.WaitUntilAsync(BacklogTimeout, $"SELECT count(*) >= {ticks} FROM {Effects}", first, last);
         // A scheduler that was behind may still repeat the run of its last fault, or have a paused replica.
         string sinceFault = $"{server.Seconds("now()")} - {server.Seconds("max(occurred)")}";
         await group.WaitUntilAsync(TakeoverTimeout, $"SELECT {sinceFault} > {ReplicaGroup.Pause.TotalSeconds * 2} FROM faults");

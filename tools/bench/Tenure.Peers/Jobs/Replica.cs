@@ -66,17 +66,17 @@ internal static class Replica
         foreach ((string name, string cron) in settings.Workload.Jobs())
         {
             if (settings.Scheduler.HasSource && name != Workload.Probe) tenants.Add(name, new(cron));
-            else if (!settings.Scheduler.IsUnfenced) shop.AddAtomicJob<Effect>(name, cron, WriteAsync, Latest);
+            else if (!settings.Scheduler.IsUnfenced) shop.AddAtomicJob<Effect>(name, cron, WriteAsync, CatchUp);
             else shop.AddJob<IServiceProvider>(name, cron, (_, tick, _) => _job.RunUnfencedAsync(name, tick.Time));
         }
 
         if (tenants.Count == 0) return;
         shop.UseTenants<IServiceProvider>((_, _) => Task.FromResult(tenants.Keys.AsEnumerable()))
-            .AddAtomicTenantJob<Effect>("tenant", Schedule.Never, (effect, _, token) => WriteAsync(effect, token), Latest)
+            .AddAtomicTenantJob<Effect>("tenant", Schedule.Never, (effect, _, token) => WriteAsync(effect, token), CatchUp)
             .UseTenantSchedules<IServiceProvider>("tenant", (_, _) => Task.FromResult(tenants));
 
-        // The peers do not catch up either.
-        static void Latest(ScheduleOptions job) => job.Missed = MissedTicks.Latest;
+        // The faults can fill both cores, so that a tick starts over a minute late.
+        static void CatchUp(ScheduleOptions job) => job.Missed = MissedTicks.All;
 
         // It ignores the token, which would cancel a paused leader's write before the database can refuse it.
         static Task WriteAsync(Effect effect, CancellationToken _) => effect.WriteAsync();

@@ -91,4 +91,7 @@ internal static partial class JobSetLogMessages
 
     [LoggerMessage(350, LogLevel.Error, "Job set '{Election}' needs attention: {Details}")]
     public static partial void JobsNeedAttention(this ILogger logger, string election, string details);
+
+    [LoggerMessage(351, LogLevel.Information, "Job set '{Election}': job '{Job}' has the schedule '{Expression}' in {TimeZone}")]
+    public static partial void ScheduleRead(this ILogger logger, string election, string job, string expression, string timeZone);
 }
