@@ -21,6 +21,9 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
     /// <summary>The attempts whose start or result the store has lost. They may run again, and out of order.</summary>
     private HashSet<RunId> _forgotten = [];
 
+    /// <summary>The tick that an earlier release has committed, and whether the store has lost the record of it.</summary>
+    private (long Tick, bool IsForgotten) _old;
+
     public OnceResource Database { get; } = new();
 
     /// <summary>The leaderships in which a stop or a handover has begun.</summary>
@@ -35,6 +38,13 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
     public bool WasStopped(RunId id) => CallsOf(id) is [{ WasStopped: true }] && !_forgotten.Contains(id);
 
     public void Started(long token, RunState run) => _starts.Add((token, run));
+
+    /// <summary>An earlier release has committed this tick, before the simulation began.</summary>
+    public void CommittedEarlier(long tick)
+    {
+        Database.AdvanceWithoutHistory(tick);
+        _old = (tick, IsForgotten: false);
+    }
 
     /// <summary>Finds the stored start of what the work was called with.</summary>
     public RunId Identify(Tick tick, long token)
@@ -95,6 +105,7 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
         int kept = state?.Last is { } last ? _starts.FindIndex(start => RunId.Of(start.Run) == RunId.Of(last)) + 1 : 0;
         if (state?.Last is { Status: RunStatus.Running } running) Started(state.Token, running);
         _forgotten = [.. _starts.Skip(kept).Select(start => RunId.Of(start.Run))];
+        _old.IsForgotten = job.HasOldRecord && state is null;
         _latest = null;
     }
 
@@ -140,8 +151,8 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
         if (stored.Status == RunStatus.Failed && calls.Exists(run => run.IsActive)) world.Reach("hung work given up");
 
         // The database remembers a later tick that the record has lost, and skips all before it.
-        bool isOvertaken =
-            !id.IsRerun && _forgotten.Any(lost => lost.Tick > id.Tick && Database.EffectsOf(lost.Tick) > 0);
+        bool isOvertaken = !id.IsRerun && ((_old.IsForgotten && _old.Tick > id.Tick)
+            || _forgotten.Any(lost => lost.Tick > id.Tick && Database.EffectsOf(lost.Tick) > 0));
         if (stored.Status == RunStatus.Succeeded && Database.EffectsOf(id.Tick) == 0 && !isOvertaken)
             world.Report("one-effect", $"{id} has succeeded without an effect");
     }

@@ -84,7 +84,7 @@ internal sealed class ScheduleChecker
         long token = _job.HasMoved ? ForeignToken : 1;
         State = new(cadence.Expression, "UTC", token, cursor, cadence.After(cursor), 0, null, false, null, false, []);
         _world.Store.Data.TryWrite(RecordEnvelope.Wrap(ScheduleFormat.Write(State), Guid.Empty), expected: null);
-        if (_job.HasOldRecord) Runs.Database.AdvanceWithoutHistory(cadence.After(cursor - cadence.Period));
+        if (_job.HasOldRecord) Runs.CommittedEarlier(cadence.After(cursor - cadence.Period));
     }
 
     private void Replace(VersionedContent? content)
