@@ -32,6 +32,14 @@ internal sealed class Batch(Arguments arguments, Report report)
         return exitCodes.DefaultIfEmpty().Max();
     }
 
+    private static bool ReportsFault(Mutant mutant, Finding baseline)
+    {
+        if (baseline.Checker is null) return false;
+        Console.Error.WriteLine(
+            $"{mutant.Finder} reports a fault in the unchanged product: {baseline.Checker}, seed {baseline.Seed}: {baseline.Text}");
+        return true;
+    }
+
     private int Run(Hunt hunt, Mutant mutant)
     {
         try
@@ -47,14 +55,11 @@ internal sealed class Batch(Arguments arguments, Report report)
 
     private bool Finds(Hunt hunt, Mutant mutant)
     {
-        if (hunt.Baseline(mutant) is { Checker: not null } baseline)
-        {
-            Console.Error.WriteLine(
-                $"{mutant.Finder} reports a fault in the unchanged product: {baseline.Checker}, seed {baseline.Seed}: {baseline.Text}");
-            return false;
-        }
+        if (ReportsFault(mutant, hunt.Baseline(mutant))) return false;
 
         Finding finding = hunt.Run(mutant);
+        if (finding.Seed is { } found && found != mutant.Seed && ReportsFault(mutant, hunt.Baseline(mutant, found))) return false;
+
         report.Add(mutant, finding);
         if (!finding.Counts(mutant)) return false;
 

@@ -46,7 +46,7 @@ internal sealed class ProcessTasks(Scheduler scheduler, RandomStream random) : T
 
     protected override void QueueTask(Task task)
     {
-        if (_isOver) return;
+        if (_isOver || !scheduler.CheckThread()) return;
         _ready.Enqueue(task);
         if (!_isRunning) Plan();
     }

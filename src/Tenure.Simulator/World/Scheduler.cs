@@ -12,17 +12,26 @@ internal sealed class Scheduler(TraceHash trace)
     private readonly PriorityQueue<Action, EventKey> _events = new();
     private readonly int _thread = Environment.CurrentManagedThreadId;
     private long _scheduled;
+    private volatile bool _hasMetOtherThread;
 
     public TimeSpan Now { get; private set; }
 
     /// <summary>The number of events so far.</summary>
     public long Happened { get; private set; }
 
+    /// <summary>
+    /// Returns false on another thread, and then fails the run: what that thread does comes in an order that the seed does not
+    /// decide. An exception on that thread could be swallowed, so the next event throws it.
+    /// </summary>
+    public bool CheckThread()
+    {
+        if (Environment.CurrentManagedThreadId != _thread) _hasMetOtherThread = true;
+        return !_hasMetOtherThread;
+    }
+
     public void At(TimeSpan time, Action happening)
     {
-        // An event from another thread would come in an order that the seed does not decide.
-        Invariant.Holds(Environment.CurrentManagedThreadId == _thread);
-        _events.Enqueue(happening, new EventKey(Math.Max(time.Ticks, Now.Ticks), ++_scheduled));
+        if (CheckThread()) _events.Enqueue(happening, new EventKey(Math.Max(time.Ticks, Now.Ticks), ++_scheduled));
     }
 
     public void After(TimeSpan delay, Action happening) => At(Now + delay, happening);
@@ -33,6 +42,7 @@ internal sealed class Scheduler(TraceHash trace)
     /// </summary>
     public bool RunNext(TimeSpan end)
     {
+        Invariant.Holds(CheckThread(), "simulated code stays on the simulation's thread");
         if (!_events.TryPeek(out Action? happening, out EventKey key) || key.Ticks > end.Ticks)
         {
             Now = end > Now ? end : Now;

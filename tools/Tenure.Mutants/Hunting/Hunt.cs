@@ -60,6 +60,10 @@ internal sealed class Hunt(IReadOnlyList<Mutant> mutants, int seeds)
         return report.FindingOf(tests);
     }
 
+    /// <summary>Runs one seed of the mutant's proof on the unchanged code. A search can reach a fault that is not the mutant's.</summary>
+    public Finding Baseline(Mutant mutant, ulong seed) =>
+        HuntProcess.Run(Proof.For(mutant.Finder)!, seed, seeds: 1, ProjectOf(_sources.Locate(mutant)).Unchanged);
+
     private ProductProject ProjectOf(Mutant mutant) => File.Exists(SourceTree.DefinitionOf(mutant.Project))
         ? Once(_projects, mutant.Project, () => new ProductProject(mutant.Project, mutants, _sources))
         : throw new BadInputException($"mutant {mutant.Name}: there is no project {mutant.Project}");

@@ -12,7 +12,7 @@ namespace Tenure;
 /// A plain <c>await</c> continues on the scheduler. These go through the thread pool, so a renewal must avoid them:
 /// <c>ConfigureAwait</c> without <c>ContinueOnCapturedContext</c>; a delay or timeout without <see cref="Time"/>;
 /// asynchronous sockets; channels; and <c>WaitAsync</c> or <c>WhenAny</c> on a task that was created with
-/// <c>RunContinuationsAsynchronously</c>.
+/// <c>RunContinuationsAsynchronously</c>, or on a delay that is cancelled.
 /// </remarks>
 /// <param name="time">The clock for all deadlines and pauses.</param>
 /// <param name="tasks">Runs background tasks and their continuations.</param>

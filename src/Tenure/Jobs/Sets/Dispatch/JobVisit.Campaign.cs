@@ -43,8 +43,9 @@ internal sealed partial class JobVisit
             BecomeStandby();
             long now = dispatcher.Now;
             long untilDue = Math.Clamp((Known.Rules!.DueAt(Known.State!, now) ?? now) - now, 0, OnDemandRules.LeadTime);
-            Task shortRun = Runtime.DelayAsync(TimeSpan.FromMilliseconds(untilDue) + ShortRun, over);
+            Task shortRun = Runtime.TryDelayAsync(TimeSpan.FromMilliseconds(untilDue) + ShortRun, over);
             await (dispatcher.Set.Peers?.WaitUnlessCrashedAsync(shortRun, leader) ?? shortRun);
+            over.ThrowIfCancellationRequested();
             await _record.RefreshAsync(isStandby: false, over);
             return _record.NeedsLease;
         }
