@@ -6,7 +6,10 @@ namespace Tenure.Simulator.Tests;
 public sealed class ScheduleSeedTests() : SeedSuite("simulator schedules", firstSeeds: 20)
 {
     private protected override ulong[] KnownSeeds =>
-        [232, 290, 336, 460, 622, 802, 2125, 3611, 900143, 900863, 901025, 901646, 902876, 910096, 911036, 930197, 930696];
+    [
+        232, 290, 336, 460, 622, 802, 2125, 3611, 4764, 8215, 900143, 900863, 901025, 901646, 902876, 910096, 911036,
+        930197, 930696,
+    ];
 
     private protected override string[] Situations =>
     [

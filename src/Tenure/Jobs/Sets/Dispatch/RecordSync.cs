@@ -254,8 +254,10 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
 
     private ScheduleState Create(SchedulePlan plan)
     {
-        if (Known.State is { } lost) dispatcher.Journal.RecordLost(job.Name, lost);
-        return JobScheduler.Initial(plan, Known.State, dispatcher.Now);
+        // The leader beside this read may have started ticks since the read began, and those are not lost.
+        ScheduleState? lost = _beside?.Known.State is { } beside && beside.Cursor > Known.State?.Cursor ? beside : Known.State;
+        if (lost is not null) dispatcher.Journal.RecordLost(job.Name, lost);
+        return JobScheduler.Initial(plan, lost, dispatcher.Now);
     }
 
     private async Task AnnounceAsync(string set, CancellationToken cancellationToken)
