@@ -51,7 +51,7 @@ public sealed class MemoryTests
     }
 
     [SkippableFact]
-    public async Task A_member_refuses_by_itself_while_it_has_never_seen_another()
+    public async Task The_alarm_does_not_wait_for_a_member_that_is_down()
     {
         await using TenureCluster cluster = await StartAsync(members: 3);
         foreach (ClusterMember member in cluster.Members) await member.KillAsync();
@@ -62,6 +62,13 @@ public sealed class MemoryTests
 
         (await PageAsync(leader, "/health")).ShouldContain("ALARM NOSPACE");
         await CallAsync(leader, EtcdMethods.Compact, new CompactionRequest { Revision = (await StatusAsync(leader)).Header.Revision });
+        await CallAsync(leader, EtcdMethods.Defragment, new DefragmentRequest());
+        await CallAsync(leader, EtcdMethods.Alarm, new AlarmRequest
+        {
+            Action = AlarmRequest.Types.AlarmAction.Deactivate,
+            MemberID = (await StatusAsync(leader)).Header.MemberId,
+            Alarm = AlarmType.Nospace,
+        });
         await PutAsync(leader, "a");
         (await PageAsync(leader, "/health")).ShouldContain("\"true\"");
     }
