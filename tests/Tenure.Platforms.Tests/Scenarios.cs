@@ -8,7 +8,7 @@ internal static class Scenarios
     public const string Berlin = "Europe/Berlin";
 
     /// <summary>A leader is killed. The standby takes over, is refused with the former token, runs the job, and stops.</summary>
-    /// <returns>The election.</returns>
+    /// <returns>The name of the job.</returns>
     public static async Task<string> TakeOverAsync(PostgresServer database, Machine first, Machine second, string zone = Berlin)
     {
         string election = await ProvisionAsync(database);
@@ -29,7 +29,7 @@ internal static class Scenarios
         await standby.ReadAsync("ran the job");
         await StopAsync(second, standby, exitCode: 0);
         standby.Output.Lines.ShouldContain("stopped");
-        return election;
+        return $"job_{election}";
     }
 
     /// <summary>A server stores a key, is killed, still has the key after a restart, and stops.</summary>

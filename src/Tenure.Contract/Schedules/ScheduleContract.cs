@@ -184,7 +184,7 @@ public abstract partial class ScheduleContract : ElectionTestBase
         return replica;
     }
 
-    private JobSet OpenSet() => new(CandidateWithSiblings("client", Application, drainTimeout: null), _clock);
+    private JobSet OpenSet() => new(CandidateWithSiblings("c", Application, drainTimeout: null), _clock);
 
     private LeaderElection CandidateWithSiblings(string id, string election, TimeSpan? drainTimeout)
     {
