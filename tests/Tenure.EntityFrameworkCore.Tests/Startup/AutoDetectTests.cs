@@ -53,13 +53,15 @@ public sealed class AutoDetectTests
         _log.TextsOf("ContextAwaited").ShouldHaveSingleItem().ShouldContain("AutoDetect");
     }
 
-    [Fact]
+    [SkippableFact]
     public async Task A_raise_during_an_outage_fails_and_is_not_left_to_the_tenants()
     {
-        using PortLease closed = PortLease.Take();
+        await using MySqlServer server = await MySqlServer.StartMariaDbAsync();
         using IHost host = Build(
-            $"Server=127.0.0.1;Port={closed.Number}", services => services.AddLeaderElection("shop").UseInMemory().FenceDbContext<Shop>());
+            server.ConnectionString, services => services.AddLeaderElection("shop").UseInMemory().FenceDbContext<Shop>());
         IFence fence = HostedElection.Find(host.Services, "shop")!.Fences.Single();
+
+        await server.KillAsync();
 
         await Should.ThrowAsync<DbException>(fence.RaiseAsync(FencingToken.Create("shop", 1, "a")));
     }
