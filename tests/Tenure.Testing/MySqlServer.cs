@@ -70,7 +70,11 @@ public sealed class MySqlServer : IDatabaseServer
     public static Task<MySqlServer> StartDefaultMySqlAsync() => StartAsync(MySqlProgram, MySqlTemplate, []);
 
     /// <summary>Kills the process as a crash does, but for what the kernel has to write.</summary>
-    public Task KillAsync() => _server!.DisposeAsync().AsTask();
+    public async Task KillAsync()
+    {
+        await _server!.DisposeAsync();
+        _server = null;
+    }
 
     public void Send(Signal signal) => _server!.Send(signal);
 
