@@ -26,10 +26,10 @@ public sealed partial class LibraryFolderTests
             .ShouldBe(Table.Select(row => row.Folder), ignoreOrder: true);
 
     [Fact]
-    public void The_core_and_the_host_are_the_lowest_layers_and_the_table_has_no_cycle()
+    public void The_core_and_the_work_are_the_lowest_layers_and_the_table_has_no_cycle()
     {
         string[] folders = [.. Table.Select(row => row.Folder)];
-        folders[..2].ShouldBe(["Core", "Hosting"]);
+        folders[..2].ShouldBe(["Elections", "Work"]);
         Table.SelectMany((row, index) => row.MayUse.Except(folders[..index])).ShouldBeEmpty();
     }
 
@@ -41,12 +41,12 @@ public sealed partial class LibraryFolderTests
     /// <summary>A flag for one kind of work needs no type of that kind's folder, so the table cannot find it.</summary>
     /// <remarks>The names of all metrics are released members of one class.</remarks>
     [Fact]
-    public void No_identifier_in_the_core_or_the_host_names_jobs()
+    public void No_identifier_in_the_core_or_the_work_names_jobs()
     {
         IEnumerable<string> found =
             from tree in Compilation.SyntaxTrees
-            where IsBelow(tree, $"{Library}Core/") || IsBelow(tree, $"{Library}Hosting/")
-            where tree.FilePath != $"{Library}Core/Diagnostics/TenureDiagnostics.cs"
+            where IsBelow(tree, $"{Library}Elections/") || IsBelow(tree, $"{Library}Work/")
+            where tree.FilePath != $"{Library}Elections/Diagnostics/TenureDiagnostics.cs"
             from token in tree.GetRoot().DescendantTokens()
             where token.IsKind(SyntaxKind.IdentifierToken) && token.Text.Contains("job", StringComparison.OrdinalIgnoreCase)
             select $"{tree.FilePath}: {token.Text}";
@@ -66,7 +66,7 @@ public sealed partial class LibraryFolderTests
     public void A_backend_package_uses_only_the_internals_for_backends(string package, params string[] also)
     {
         CSharpCompilation backend = Compile(package, $"src/{package}/").AddReferences(Compilation.ToMetadataReference());
-        string[] forBackends = ["Core/", "Hosting/", "Backends/Shared/", "Backends/Records/", "Backends/LeaderElection.", .. also];
+        string[] forBackends = ["Elections/", "Work/", "Backends/Shared/", "Backends/Records/", "Backends/LeaderElection.", .. also];
 
         ForbiddenUses(backend, "src/", forBackends, symbol => symbol.DeclaredAccessibility == Accessibility.Internal).ShouldBeEmpty();
     }

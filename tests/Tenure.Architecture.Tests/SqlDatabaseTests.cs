@@ -6,7 +6,7 @@ namespace Tenure.Architecture.Tests;
 /// <summary>A SQL database is one folder, one member of <c>SqlDialect</c> and one line in a list.</summary>
 public sealed class SqlDatabaseTests
 {
-    private const string Sql = "src/Tenure/Sql/";
+    private const string Sql = "src/Tenure/Sql/Providers/";
     private const string List = $"{Sql}SqlProviders.cs";
 
     private static readonly Dictionary<string, SyntaxNode> Sources = Repository.Files.Where(IsChecked)
