@@ -58,7 +58,7 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
         Check(nameof(options.IdleTimeout), options.IdleLimit);
         Check(nameof(options.RequestDrainTimeout), options.DrainLimit);
 
-        builder.UseDefaultAddress(provider => FindAddress(provider, builder.Registration, method));
+        builder.Unbuilt.FindAddress = provider => FindAddress(provider, builder.Registration, method);
         builder.Services.AddHttpForwarder();
         RoutingStartupFilter.AddTo(builder.Services);
         builder.Services.AddKeyedSingleton(name, (provider, _) => new RoutingContext(provider, name, options, IsGateway(builder)));

@@ -83,7 +83,7 @@ internal static class DatabaseGuards
     /// </summary>
     private static string? FindFix(string writer, SqlFence fence, IServiceProvider host)
     {
-        Registration? election = Registry.Of(host).Find(writer);
+        Registration? election = Registration.Find(host, writer);
         if (election is null && string.Equals(writer, fence.Scope, StringComparison.OrdinalIgnoreCase))
             return $"the election's name is '{fence.Scope}'. Names are case-sensitive: correct one of them.";
         bool hasUnfencedWork = election?.Workload?.Leads == true && !election.HasFence;

@@ -30,7 +30,7 @@ public static partial class TenureServiceCollectionExtensions
         this IServiceCollection services, string name, Action<LeaderElectionOptions>? configure = null)
     {
         FencingToken.ThrowIfNotName(name, nameof(name));
-        LeaderElectionBuilder builder = new(services, Registry.Add(name, services));
+        LeaderElectionBuilder builder = new(services, Registration.AddTo(services, name));
         services.AddLogging().AddTenureDiagnostics();
         ApplicationClients.AddTo(services);
         EarlyChecks.AddTo(services);
@@ -90,7 +90,7 @@ public static partial class TenureServiceCollectionExtensions
     /// <summary>Returns the names that a fence can have. An application's jobs stand for it.</summary>
     private static string[] ScopesIn(IServiceProvider provider, IServiceCollection services) =>
     [
-        .. services.ElectionNames().SelectMany(name => Registry.Of(provider).Find(name) switch
+        .. services.ElectionNames().SelectMany(name => Registration.Find(provider, name) switch
         {
             { Workload: JobSetWorkload set } when set.NamedElections.Any() => set.NamedElections,
             _ => [name],
@@ -134,7 +134,7 @@ public static partial class TenureServiceCollectionExtensions
     {
         // A job set or an application has no leader of its own, so it does not make an election ambiguous.
         string[] all = services.ElectionNames();
-        string[] names = [.. all.Where(each => Registry.Of(provider).Find(each) is not ({ Workload: JobSetWorkload } or { IsIdle: true }))];
+        string[] names = [.. all.Where(each => Registration.Find(provider, each) is not ({ Workload: JobSetWorkload } or { IsIdle: true }))];
         if (names is []) names = all;
         return names is [var name]
             ? provider.GetRequiredKeyedService<TService>(name)

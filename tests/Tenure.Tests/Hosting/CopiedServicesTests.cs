@@ -90,6 +90,6 @@ public sealed class CopiedServicesTests
     private static IReadOnlyList<Registration> RegistrationsOf(IServiceCollection services)
     {
         using ServiceProvider provider = services.BuildServiceProvider();
-        return Registry.Of(provider).Registrations;
+        return Registration.AllIn(provider);
     }
 }

@@ -6,11 +6,11 @@ using Tenure.Jobs;
 
 namespace Tenure.Tests.Hosting;
 
-/// <summary>The registry, and the rules that a kind of work gets from <see cref="WorkRun"/> without writing them itself.</summary>
+/// <summary>The registrations, and the rules that a kind of work gets from <see cref="WorkRun"/> without writing them itself.</summary>
 public sealed class WorkloadTests
 {
     [Fact]
-    public void The_registry_lists_what_a_host_runs()
+    public void The_registrations_list_what_a_host_runs()
     {
         ServiceCollection services = new();
         services.AddLeaderElection("relay").WithFence(_ => new MemoryFence("relay")).RunWhileLeader(TestHost.IdleAsync);
@@ -20,7 +20,7 @@ public sealed class WorkloadTests
         services.AddLeaderElection("lock");
         using ServiceProvider provider = services.BuildServiceProvider();
 
-        IReadOnlyList<Registration> all = Registry.Of(provider).Registrations;
+        IReadOnlyList<Registration> all = Registration.AllIn(provider);
 
         all.Select(each => each.Name).ShouldBe(["relay", "shop", "orders", "lock"]);
         all.Single(each => each.HasFence).Name.ShouldBe("relay");

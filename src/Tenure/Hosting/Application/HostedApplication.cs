@@ -76,7 +76,7 @@ internal sealed class HostedApplication : IApplication
     {
         if (Services.Any(service => service.ImplementationInstance is StartupStep other && other.Election == step.Election))
             throw new ArgumentException($"The startup step '{step.Name}' was added to '{Name}' before. Give each step its own name.");
-        Own.OnSiblings();
+        Own.Unbuilt.HasSiblings = true;
         Services.AddSingleton(step);
     }
 
@@ -134,8 +134,9 @@ internal sealed class HostedApplication : IApplication
     private LeaderElectionBuilder Election(string name)
     {
         if (_elections.TryGetValue(name, out LeaderElectionBuilder? election)) return election;
-        _elections[name] = election = _addElection(name).Join(this)
-            .UseBuiltInBackend((host, context) => host.GetRequiredKeyedService<BackendFactory>(Name)(context));
+        _elections[name] = election = _addElection(name).AddService();
+        election.Registration.Application = this;
+        election.UseBuiltInBackend((host, context) => host.GetRequiredKeyedService<BackendFactory>(Name)(context));
         Services.AddKeyedSingleton<WorkloadGate>(name, (host, _) => host.GetRequiredKeyedService<ApplicationCheck>(Name).WaitAsync);
         Services.AddKeyedSingleton(name, (host, _) => CreateFence(host, election));
         Services.AddSingleton(host => host.GetRequiredKeyedService<SqlFence>(name).Dumps);

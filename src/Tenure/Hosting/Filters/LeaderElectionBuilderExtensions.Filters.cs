@@ -31,7 +31,8 @@ public static partial class LeaderElectionBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(filter);
-        builder.AddFilter(new WorkFilter((call, rest) => filter(new RunFilterContext(call), _ => rest()), problem));
+        WorkFilter added = new((call, rest) => filter(new RunFilterContext(call), _ => rest()), problem);
+        builder.Unbuilt.Filters = [.. builder.Registration.Filters, added];
         return builder;
     }
 }

@@ -31,7 +31,7 @@ public sealed class WorkTester
     public bool WouldRetry { get; private set; }
 
     private IEnumerable<HostedElection> Elections =>
-        Registry.Of(_services).Registrations.Select(each => _services.GetRequiredKeyedService<HostedElection>(each.Name));
+        Registration.AllIn(_services).Select(each => _services.GetRequiredKeyedService<HostedElection>(each.Name));
 
     /// <summary>Runs a job for a new tick, at the time of the container's <see cref="TimeProvider"/>.</summary>
     /// <param name="job">The job's name.</param>

@@ -28,7 +28,7 @@ public static class JobTestingServiceProviderExtensions
         ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.Zero);
         ArgumentNullException.ThrowIfNull(advanceClock);
         TimeProvider clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
-        IReadOnlyList<Registration> all = Registry.Of(services).Registrations;
+        IReadOnlyList<Registration> all = Registration.AllIn(services);
         HostedJobSet[] sets =
             [.. all.Where(set => set.Workload is JobSetWorkload).Select(set => services.GetRequiredKeyedService<HostedJobSet>(set.Name))];
         if (sets is []) throw new InvalidOperationException("This host has no job. Add one with AddTenure and AddJob.");

@@ -84,7 +84,7 @@ internal sealed class HostedServiceCheck(HostedElection hosted, HostedServiceSou
     private string? FindInOtherWorks()
     {
         bool isShared = _registered.IsSingleton && !hosted.WorkServices.IsPerLeadership(_registered);
-        foreach (Registration election in Registry.Of(hosted.Services).Registrations)
+        foreach (Registration election in Registration.AllIn(hosted.Services))
         {
             foreach (HostedServiceSource other in HostedServiceWork.In(election).Where(each => each != source && each.Type == source.Type))
             {

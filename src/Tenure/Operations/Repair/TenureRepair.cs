@@ -22,7 +22,7 @@ public sealed class TenureRepair
         if (choices.HasFlag(RepairChoices.RunLostTicks | RepairChoices.DismissLostTicks))
             throw new ArgumentException("Lost ticks can be run again or dismissed, but not both.", nameof(choices));
         RepairPlanner planner = new(choices);
-        foreach (Registration registration in Registry.Of(_services).Registrations)
+        foreach (Registration registration in Registration.AllIn(_services))
         {
             try
             {

@@ -31,7 +31,7 @@ internal sealed class LocalReplica
     /// <inheritdoc cref="ReplicaReport.WantsMessages"/>
     public bool WantsMessages { get; set; }
 
-    public IReadOnlyList<HostedElection> Hosted => field ??= [.. Registry.Of(_services).Registrations
+    public IReadOnlyList<HostedElection> Hosted => field ??= [.. Registration.AllIn(_services)
         .Select(registration => HostedElection.Find(_services, registration.Name))
         .OfType<HostedElection>()
         .OrderBy(hosted => hosted.Name, StringComparer.Ordinal)];

@@ -43,7 +43,7 @@ public static partial class LeaderElectionBuilderExtensions
         builder.Services.AddKeyedSingleton(name, (_, _) => fence.Value);
         builder.Services.AddSingleton(_ => fence.Value.Dumps);
         builder.Services.TryAddTransient(ResolveSqlFence);
-        builder.OnConnectionFence();
+        builder.Registration.HasConnectionFence = true;
         if (options?.PerTenant == true) return builder.WithFence(_ => fence.Value.WithoutDatabase());
         return builder.WithFence(services => fence.Value.Over(dataSource(services) ?? throw new InvalidOperationException(
             $"Election '{name}': the function given to {nameof(WithSqlFence)} returned null.")));

@@ -14,7 +14,7 @@ internal sealed class MissingHealthChecks(IServiceProvider services) : IPostConf
         // The framework compares the names of checks without case, but the names of elections may differ only in it.
         HashSet<string> own = [.. options.Registrations.Select(check => check.Name)];
         HashSet<string> taken = new(own, StringComparer.OrdinalIgnoreCase);
-        foreach (Registration election in Registry.Of(services).Registrations)
+        foreach (Registration election in Registration.AllIn(services))
         {
             string usual = $"{election.Workload?.HealthCheckPrefix ?? IWorkload.ElectionPrefix}-{election.Name}";
             if (own.Contains(usual) || services.GetKeyedService<OwnHealthCheck>(election.Name) is not null) continue;

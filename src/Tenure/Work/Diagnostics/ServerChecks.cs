@@ -24,7 +24,7 @@ internal sealed class ServerChecks
         LeaderElection election = _hosted.Election;
         election.Clock.Watch(election.Health, stopping);
         if (_fences is [] || election.Backend.Capabilities.Server is not { } backend) return;
-        int elections = Registry.Of(_hosted.Services).Registrations.Count;
+        int elections = Registration.AllIn(_hosted.Services).Count;
         SharedServerCheck check = new(election, backend, _fences);
         _ = election.Runtime.Run(() => check.WatchAsync((elections * IntervalPerElection).AtLeast(MinInterval), stopping));
     }

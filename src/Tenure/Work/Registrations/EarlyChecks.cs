@@ -20,7 +20,7 @@ internal sealed class EarlyChecks(IServiceProvider host)
     {
         if (DocumentTool.IsRunning) return;
         // The creation of a candidate refuses a missing backend. Without work, that would first happen in a request.
-        foreach (Registration election in Registry.Of(host).Registrations.Where(each => each.Connect is null))
+        foreach (Registration election in Registration.AllIn(host).Where(each => each.Connect is null))
             host.GetKeyedService<ILeaderElection>(election.Name);
         _checks?.Invoke();
     }

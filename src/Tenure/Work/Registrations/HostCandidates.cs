@@ -29,7 +29,7 @@ internal static class HostCandidates
     {
         LeaderElectionOptions options = services.OptionsOf<LeaderElectionOptions>(name);
         // The options are evaluated when the host is built, which is before the application can add URLs to its server.
-        options.Address ??= Registry.Of(services).Find(name)?.FindAddress?.Invoke(services);
+        options.Address ??= Registration.Find(services, name)?.FindAddress?.Invoke(services);
         options.IsInDevelopment = services.IsDevelopment();
         options.Seen ??= new(waits: !options.IsInDevelopment);
         runtime ??= services.GetRequiredService<ElectionRuntime>();

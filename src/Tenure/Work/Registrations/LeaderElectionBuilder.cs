@@ -31,7 +31,12 @@ public sealed partial class LeaderElectionBuilder
     /// <summary>The election's name.</summary>
     public string Name => Registration.Name;
 
-    internal Registration Registration { get; private set; }
+    internal Registration Registration { get; }
+
+    /// <summary>The <see cref="Registration"/>, for a change that a running host would miss.</summary>
+    internal Registration Unbuilt => Services.IsReadOnly
+        ? throw new InvalidOperationException($"Election '{Name}' cannot be changed, because its host has been built.")
+        : Registration;
 
     /// <inheritdoc cref="IApplication.CreatesTables"/>
     internal bool CreatesTables => Registration.Application?.CreatesTables != false;
@@ -87,7 +92,7 @@ public sealed partial class LeaderElectionBuilder
     /// <summary>Uses a backend of the library, which runs on the library's own threads.</summary>
     internal LeaderElectionBuilder UseBuiltInBackend(Func<IServiceProvider, ElectionContext, IElectionBackend> connect)
     {
-        Update(Registration with { Connect = connect });
+        Unbuilt.Connect = connect;
         Services.AddKeyedSingleton(Name, (provider, _) => connect(provider, provider.ContextOf(Name)));
         return this;
     }
@@ -101,7 +106,7 @@ public sealed partial class LeaderElectionBuilder
     public LeaderElectionBuilder WithFence(Func<IServiceProvider, IFence> fence)
     {
         ArgumentNullException.ThrowIfNull(fence);
-        Update(Registration with { Fences = [.. Registration.Fences, provider => HostFence.Create(fence, provider, Name)] });
+        Unbuilt.Fences = [.. Registration.Fences, provider => HostFence.Create(fence, provider, Name)];
         return AddService();
     }
 
@@ -122,21 +127,6 @@ public sealed partial class LeaderElectionBuilder
         return this;
     }
 
-    internal LeaderElectionBuilder Join(IApplication application)
-    {
-        Update(Registration with { Application = application });
-        return AddService();
-    }
-
-    internal void AddFilter(WorkFilter filter) => Update(Registration with { Filters = [.. Registration.Filters, filter] });
-
-    internal void OnSiblings() => Update(Registration with { HasSiblings = true });
-
-    internal void OnConnectionFence() => Update(Registration with { HasConnectionFence = true });
-
-    /// <summary>Gives the candidate the address that a function finds, unless its options have one.</summary>
-    internal void UseDefaultAddress(Func<IServiceProvider, Uri?> find) => Update(Registration with { FindAddress = find });
-
     /// <summary>Makes the host run the workload under this name.</summary>
     /// <exception cref="InvalidOperationException">The name has another workload.</exception>
     internal LeaderElectionBuilder Run(IWorkload workload)
@@ -155,7 +145,7 @@ public sealed partial class LeaderElectionBuilder
 
     private LeaderElectionBuilder SetWorkload(IWorkload workload)
     {
-        Update(Registration with { Workload = workload });
+        Unbuilt.Workload = workload;
         if (_hasWorkload) return this;
         _hasWorkload = true;
         Services.AddOptions<HostOptions>().PostConfigure<IOptionsMonitor<LeaderElectionOptions>>(
@@ -163,14 +153,8 @@ public sealed partial class LeaderElectionBuilder
         return AddService();
     }
 
-    /// <exception cref="InvalidOperationException">The host has been built, so its services are read-only.</exception>
-    private void Update(Registration next)
-    {
-        Services.AddKeyedSingleton(Name, next);
-        Registration = next;
-    }
-
-    private LeaderElectionBuilder AddService()
+    /// <summary>Adds the hosted service, which checks the fences and runs the workload.</summary>
+    internal LeaderElectionBuilder AddService()
     {
         if (_hasService) return this;
         if (!Services.Any(service => service.ServiceType == typeof(DecoratorCheck)))

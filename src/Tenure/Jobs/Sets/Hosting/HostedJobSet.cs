@@ -18,7 +18,7 @@ internal sealed class HostedJobSet
         JobSetOptions options = hosted.Services.OptionsOf<JobSetOptions>(hosted.Name);
         Dispatcher = new JobDispatcher(hosted.Election, hosted, options, hosted.Clock)
         {
-            SetsOfHost = Registry.Of(hosted.Services).Registrations.Count(each => each.Workload is JobSetWorkload),
+            SetsOfHost = Registration.AllIn(hosted.Services).Count(each => each.Workload is JobSetWorkload),
         };
 
         Dictionary<string, string> names = NamesOfOtherWork();
@@ -111,7 +111,7 @@ internal sealed class HostedJobSet
     private Dictionary<string, string> NamesOfOtherWork()
     {
         Dictionary<string, string> names = [];
-        foreach (Registration other in Registry.Of(_hosted.Services).Registrations)
+        foreach (Registration other in Registration.AllIn(_hosted.Services))
         {
             if (other.Workload is not null) names[other.Name] = $"{other.Workload.Description} of this host";
             if (other.Workload is not JobSetWorkload set || other.Name == _hosted.Name) continue;
