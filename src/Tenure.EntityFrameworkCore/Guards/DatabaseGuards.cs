@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -12,12 +11,11 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>The guards of a context's model, in its database.</summary>
 internal static class DatabaseGuards
 {
-    private static readonly ConditionalWeakTable<IModel, DeclaredGuards?> ByModel = [];
+    private const string Annotation = "Tenure:DeclaredGuards";
 
     /// <summary>Returns null if the model has no guards.</summary>
-    public static DeclaredGuards? Find(DbContext context) => ModelOf(context) is { } model
-        ? ByModel.GetValue(model, _ => ModelGuards.Of(model) is [_, ..] tables ? new(context, tables) : null)
-        : null;
+    public static DeclaredGuards? Find(DbContext context) => ModelOf(context)?.GetOrAddRuntimeAnnotationValue(
+        Annotation, static first => ModelGuards.Of(first!.Model) is [_, ..] tables ? new DeclaredGuards(first, tables) : null, context);
 
     public static async Task CreateAsync(DbContext context, CancellationToken cancellationToken)
     {

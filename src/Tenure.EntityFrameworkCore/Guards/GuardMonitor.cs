@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -23,7 +22,6 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(20);
-    private static readonly ConditionalWeakTable<SqlFence, GuardMonitor> ByFence = [];
 
     private readonly ConcurrentDictionary<Place, WatchedDatabase> _databases = [];
     private readonly ConcurrentQueue<Type> _defaults = [];
@@ -41,12 +39,12 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
         ElectionHealth health = host.Election(fence.Scope).Health;
         GuardMonitor monitor = health.Monitors.OfType<GuardMonitor>().FirstOrDefault() ?? new(host, fence.Scope);
         health.SetMonitor(monitor);
-        ByFence.AddOrUpdate(fence, monitor);
+        fence.GuardMonitor = monitor;
         return monitor;
     }
 
     /// <summary>Returns null if no host has the fence.</summary>
-    public static GuardMonitor? Of(SqlFence fence) => ByFence.TryGetValue(fence, out var monitor) ? monitor : null;
+    public static GuardMonitor? Of(SqlFence fence) => (GuardMonitor?)fence.GuardMonitor;
 
     /// <summary>Watches the database that a class of context has without a tenant.</summary>
     public void WatchDefault(Type context)

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -8,11 +6,6 @@ namespace Tenure;
 /// <summary>What all parts of one candidate share: its backend, its campaigns and its work.</summary>
 internal sealed class ElectionContext(string name, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger)
 {
-    /// <summary>A backend of the user's may name each record in its warnings. Beyond this many, they can repeat.</summary>
-    private const int MaxSettings = 100;
-
-    private static readonly ConditionalWeakTable<ILogger, ConcurrentDictionary<(int Event, string Setting), bool>> SettingsByLogger = [];
-
     /// <summary>The election's name.</summary>
     public string Name => name;
 
@@ -78,10 +71,6 @@ internal sealed class ElectionContext(string name, LeaderElectionOptions options
     /// Returns the log for a setting of the service. Each election, seat and claim finds it again, so all but the first that
     /// share a logger, as those of a host do, write it at Debug.
     /// </summary>
-    public ILogger OncePerHost(ILogger log, string setting = "") => new RepeatLog(log, eventId =>
-    {
-        ConcurrentDictionary<(int, string), bool> reported = SettingsByLogger.GetOrCreateValue(logger);
-        if (reported.Count >= MaxSettings) reported.Clear();
-        return reported.TryAdd((eventId.Id, setting), true);
-    });
+    public ILogger OncePerHost(ILogger log, string setting = "") =>
+        new RepeatLog(log, eventId => LoggerHistory.Of(logger).IsNewSetting(eventId, setting));
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 
 namespace Tenure;
@@ -15,15 +14,7 @@ internal sealed class FailureLog(string source, ILogger logger, TimeProvider tim
     /// <summary>The limit for one event in one interval. Several servers can fail in turn, each for its own reason.</summary>
     private const int MaxReasons = 8;
 
-    /// <summary>How many failures the sources of one logger know of. The oldest is dropped, and may be logged again.</summary>
-    private const int MaxShared = 64;
-
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(5);
-
-    /// <summary>The sources of a process notice an outage within this time of each other.</summary>
-    private static readonly TimeSpan SharingTime = TimeSpan.FromSeconds(30);
-
-    private static readonly ConditionalWeakTable<ILogger, List<Failure>> RecentByLogger = [];
 
     private readonly List<Failure> _known = [];
 
@@ -54,7 +45,7 @@ internal sealed class FailureLog(string source, ILogger logger, TimeProvider tim
     {
         ILogger? target = FindUsersLogger(logger, eventId);
         Failure failure = new(source, eventId.Name, reason, time);
-        if (target is null || !IsNewHere(failure) || !IsNewIn(target, failure)) return false;
+        if (target is null || !IsNewHere(failure) || !LoggerHistory.Of(target).IsNewFailure(failure)) return false;
 
         HasReported = true;
         return true;
@@ -76,25 +67,7 @@ internal sealed class FailureLog(string source, ILogger logger, TimeProvider tim
         }
     }
 
-    /// <summary>
-    /// Whether no other source has recently sent the failure to this logger. Here the whole reason counts, because another address may be
-    /// another service.
-    /// </summary>
-    private bool IsNewIn(ILogger target, Failure failure)
-    {
-        List<Failure> recent = RecentByLogger.GetOrCreateValue(target);
-        lock (recent)
-        {
-            recent.RemoveAll(known => known.Age >= SharingTime);
-            Failure? same = recent.Find(known => known.Event == failure.Event && known.Reason == failure.Reason);
-            if (same is not null) return same.Source == source;
-            if (recent.Count == MaxShared) recent.RemoveAt(0);
-            recent.Add(failure);
-            return true;
-        }
-    }
-
-    private sealed record Failure(string Source, string? Event, string Reason, TimeProvider Time)
+    internal sealed record Failure(string Source, string? Event, string Reason, TimeProvider Time)
     {
         private readonly long _at = Time.GetTimestamp();
 

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -26,7 +25,6 @@ internal sealed class HostedServiceOrder : IDisposable
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private static readonly LifecyclePhase[] Phases = Enum.GetValues<LifecyclePhase>();
-    private static readonly ConditionalWeakTable<Leadership, TaskCompletionSource[]> Calls = [];
 
     private readonly TaskCompletionSource[] _calls;
     private readonly HostOptions _host;
@@ -46,7 +44,8 @@ internal sealed class HostedServiceOrder : IDisposable
         _lost = lost;
         // The waits of the three phases must leave time for the service's own stop.
         _maxWaitToStop = MaxWait.AtMost(hosted.Election.Options.DrainTimeout / 4);
-        _calls = Calls.GetValue(leadership, _ => [.. Enumerable.Range(0, _count * Phases.Length)
+        // All services of the leadership share the first one's calls.
+        _calls = leadership.Token.Hosted!.Features.GetOrAdd<TaskCompletionSource[]>([.. Enumerable.Range(0, _count * Phases.Length)
             .Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))]);
     }
 

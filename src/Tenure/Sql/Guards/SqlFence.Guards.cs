@@ -3,6 +3,9 @@ namespace Tenure;
 // Tables that only the leader writes.
 public sealed partial class SqlFence
 {
+    /// <summary>Verifies the guards that an ORM declares; null unless a host fences a context with this fence.</summary>
+    internal IWorkloadMonitor? GuardMonitor { get; set; }
+
     internal string TableName => _options.Table;
 
     internal DumpCheck Dumps => LazyInitializer.EnsureInitialized(ref field, () => new DumpCheck(Scope));

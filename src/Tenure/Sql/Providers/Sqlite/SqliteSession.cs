@@ -33,7 +33,6 @@ internal sealed class SqliteSession
         "sqlite3_result_text", [Type.GetType("SQLitePCL.sqlite3_context, SQLitePCLRaw.core")!, typeof(string)]);
 
     private static readonly ConditionalWeakTable<object, SqliteSession> ByHandle = [];
-    private static readonly ConditionalWeakTable<DbConnection, Shown> ByConnection = [];
 
     /// <summary>The native connection keeps this object alive, and must not keep a leaked connection from being collected.</summary>
     private readonly WeakReference<Shown?> _shown = new(null);
@@ -54,14 +53,14 @@ internal sealed class SqliteSession
     public static void Show(DbConnection connection, DbTransaction? transaction, FencingToken token)
     {
         if (Handle?.DeclaringType!.IsInstanceOfType(connection) != true || CreateFunction is null) return;
-        ByConnection.GetOrAdd(connection, key => new Shown(key)).Set(transaction, token);
+        (FencedConnection.Of(connection).ShownToSqlite ??= new(connection)).Set(transaction, token);
     }
 
     private void Evaluate(object context, object state, object arguments) =>
         SetResult!.Invoke(null, [context, _shown.TryGetTarget(out Shown? shown) ? shown.TextFor(_handle.Target) : ""]);
 
     /// <summary>What a connection object shows. It may be closed: Dapper opens it only after the condition was made.</summary>
-    private sealed class Shown
+    internal sealed class Shown
     {
         private readonly DbConnection _connection;
         private DbTransaction? _transaction;
