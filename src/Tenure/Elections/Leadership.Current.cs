@@ -25,6 +25,9 @@ public sealed partial class Leadership
     /// <summary>The leadership that was current before <see cref="Enter"/> or <see cref="Leave"/>, if one of them is in effect.</summary>
     internal static Leadership? Replaced => (Ambient.Value as Entry)?.Outermost.Previous?.Value;
 
+    /// <summary>Whether <see cref="DeclineCurrent"/> is in effect.</summary>
+    internal static bool IsCurrentDeclined => Ambient.Value is Declined;
+
     /// <summary>
     /// Makes this leadership <see cref="Current"/> for the calling method and the tasks that it starts, so that their writes
     /// with a <c>DbContext</c> are fenced. Use it in a callback that writes through a singleton.
@@ -38,8 +41,13 @@ public sealed partial class Leadership
     /// <summary>Returns a place from which the calling flow reads <see cref="Current"/>, so that a campaign can fill it later.</summary>
     internal static StrongBox<Leadership?> ReserveCurrent() => Ambient.Value = new(Current);
 
+    /// <summary>Declares that the caller of the flow's next campaign raises the fences and enters the leadership by itself.</summary>
+    internal static void DeclineCurrent() => Ambient.Value = new Declined { Value = Current };
+
     internal void BecomeCurrent(StrongBox<Leadership?> place) =>
         (_outer, place.Value) = (new(place.Value?.Token.Scope == Token.Scope ? null : place.Value), this);
+
+    private sealed class Declined : StrongBox<Leadership?>;
 
     private sealed class Entry : StrongBox<Leadership?>, IDisposable
     {

@@ -32,7 +32,9 @@ internal static class CampaignLoop
             election.Monitor.LeaderPolled += LogOnce;
             try
             {
-                return await FencedElection.CampaignForHostAsync(candidate, stoppingToken);
+                // No argument would pass through a decorator.
+                Leadership.DeclineCurrent();
+                return await candidate.CampaignAsync(stoppingToken);
             }
             finally
             {

@@ -6,7 +6,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Tenure.Startup;
 
 /// <summary>
-/// Hides Tenure's tables from EF Core's <c>EnsureCreated</c>, in the flow that creates this object. That method silently skips a
+/// Hides Tenure's tables from EF Core's <c>EnsureCreated</c>, in the step that creates this object. That method silently skips a
 /// database with any table, and the step's own lease may have created one.
 /// </summary>
 /// <remarks>Only the diagnostic events reach a context without a fence, and they need no reference to EF Core.</remarks>
@@ -15,15 +15,10 @@ internal sealed class EmptyDatabaseQuery : IObserver<DiagnosticListener>, IObser
     private const string Source = "Microsoft.EntityFrameworkCore";
     private const string CommandExecuting = $"{Source}.Database.Command.CommandExecuting";
 
-    private static readonly AsyncLocal<EmptyDatabaseQuery> Current = new();
-
+    private readonly object? _step = CaughtErrors.CurrentStep;
     private readonly ConcurrentStack<IDisposable> _subscriptions = [];
 
-    public EmptyDatabaseQuery()
-    {
-        Current.Value = this;
-        _subscriptions.Push(DiagnosticListener.AllListeners.Subscribe(this));
-    }
+    public EmptyDatabaseQuery() => _subscriptions.Push(DiagnosticListener.AllListeners.Subscribe(this));
 
     public void OnNext(DiagnosticListener value)
     {
@@ -33,7 +28,7 @@ internal sealed class EmptyDatabaseQuery : IObserver<DiagnosticListener>, IObser
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "EF Core cannot create a database in a trimmed program.")]
     public void OnNext(KeyValuePair<string, object?> value)
     {
-        if (value.Key != CommandExecuting || Current.Value != this || value.Value is not { } data) return;
+        if (value.Key != CommandExecuting || CaughtErrors.CurrentStep != _step || value.Value is not { } data) return;
         if (data.GetType().GetProperty("Command")?.GetValue(data) is not DbCommand command) return;
         if ($"{data.GetType().GetProperty("ExecuteMethod")?.GetValue(data)}" == nameof(command.ExecuteScalar)) Rewrite(command);
     }

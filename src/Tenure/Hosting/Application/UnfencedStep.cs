@@ -55,10 +55,13 @@ internal class UnfencedStep(
     private async Task RunAsWithoutTenureAsync(IServiceProvider host, CancellationToken lost)
     {
         using IDisposable outside = Leadership.Leave();
-        using EmptyDatabaseQuery query = new();
         await using AsyncServiceScope scope = host.CreateAsyncScope();
         await CaughtErrors.RunAsync(
-            () => step(scope.ServiceProvider, lost),
+            async () =>
+            {
+                using EmptyDatabaseQuery query = new();
+                await step(scope.ServiceProvider, lost);
+            },
             error => GuardRefusals.IsRefusal(error) ? "RunAtStartup has no token for a guarded table. Use SeedAtStartup." : null);
     }
 }

@@ -9,21 +9,12 @@ namespace Tenure;
 /// </summary>
 internal sealed class FencedElection(LeaderElection election, IServiceProvider services) : ILeaderElection
 {
-    private static readonly AsyncLocal<bool> IsHostCampaign = new();
-
     public string Name => election.Name;
 
     public IVersionedObject OpenRecord(string key) => election.OpenRecord(key);
 
-    /// <summary>Campaigns for the host's works, which raises the fences itself. The election may be a decorator of this class.</summary>
-    public static async ValueTask<Leadership> CampaignForHostAsync(ILeaderElection election, CancellationToken cancellationToken)
-    {
-        IsHostCampaign.Value = true;
-        return await election.CampaignAsync(cancellationToken);
-    }
-
     // These two methods are not async, because the caller would not see a change of the current leadership.
-    public ValueTask<Leadership> CampaignAsync(CancellationToken cancellationToken = default) => IsHostCampaign.Value
+    public ValueTask<Leadership> CampaignAsync(CancellationToken cancellationToken = default) => Leadership.IsCurrentDeclined
         ? election.CampaignAsync(cancellationToken)
         : FenceAsync(election.CampaignAsync(cancellationToken)!, ReserveCurrent(), cancellationToken)!;
 

@@ -7,6 +7,9 @@ internal static class CaughtErrors
 {
     private static readonly AsyncLocal<object[]> Flow = new();
 
+    /// <summary>Identifies the innermost step in whose flow the caller runs; null outside any.</summary>
+    public static object? CurrentStep => Flow.Value?[^1];
+
     /// <summary>Runs a step, and throws if an error with an explanation was thrown anywhere in its flow.</summary>
     /// <param name="step">The user's code.</param>
     /// <param name="explain">Returns the fix for an error that Tenure has caused, and null for all others.</param>
