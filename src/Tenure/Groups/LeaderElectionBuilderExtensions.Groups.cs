@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Tenure;
 using Tenure.Groups;
 using Tenure.Protocols.Groups;
@@ -20,7 +21,7 @@ public static partial class LeaderElectionBuilderExtensions
     public static LeaderElectionBuilder RunForEachPartition<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         this LeaderElectionBuilder builder, int count, Action<GroupOptions>? configure = null)
         where TWork : class, IPartitionWork =>
-        MemberWorkload.Add(builder, new(GroupKind.Partitions, count), configure, RunAsync<TWork>, problem: WorkActivator.Check<TWork>);
+        builder.AddMember(new(GroupKind.Partitions, count), configure, RunAsync<TWork>, problem: WorkActivator.Check<TWork>);
 
     /// <inheritdoc cref="RunForEachPartition{TWork}" path="/*[not(self::typeparam)]"/>
     /// <param name="builder">The group's election.</param>
@@ -32,7 +33,7 @@ public static partial class LeaderElectionBuilderExtensions
         int count,
         Func<IServiceProvider, Partition, Leadership, CancellationToken, Task> work,
         Action<GroupOptions>? configure = null) =>
-        MemberWorkload.Add(builder, new(GroupKind.Partitions, count), configure, work);
+        builder.AddMember(new(GroupKind.Partitions, count), configure, work);
 
     /// <summary>
     /// Spreads a changing list of names, such as tenants, evenly over the members, and runs the work once for each name that
@@ -47,8 +48,7 @@ public static partial class LeaderElectionBuilderExtensions
         this LeaderElectionBuilder builder, Action<GroupOptions>? configure = null)
         where TWork : class, IPartitionWork
         where TNames : class, INameSource =>
-        MemberWorkload.Add(
-            builder,
+        builder.AddMember(
             GroupLayout.Names,
             configure,
             RunAsync<TWork>,
@@ -67,7 +67,7 @@ public static partial class LeaderElectionBuilderExtensions
         Action<GroupOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(names);
-        return MemberWorkload.Add(builder, GroupLayout.Names, configure, work, names);
+        return builder.AddMember(GroupLayout.Names, configure, work, names);
     }
 
     /// <summary>
@@ -80,7 +80,7 @@ public static partial class LeaderElectionBuilderExtensions
     public static LeaderElectionBuilder RunOnAtMost<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         this LeaderElectionBuilder builder, int count)
         where TWork : class, IPartitionWork =>
-        MemberWorkload.Add(builder, new(GroupKind.Places, count), configure: null, RunAsync<TWork>, problem: WorkActivator.Check<TWork>);
+        builder.AddMember(new(GroupKind.Places, count), configure: null, RunAsync<TWork>, problem: WorkActivator.Check<TWork>);
 
     /// <inheritdoc cref="RunOnAtMost{TWork}" path="/summary"/>
     /// <param name="builder">The group's election.</param>
@@ -88,14 +88,45 @@ public static partial class LeaderElectionBuilderExtensions
     /// <param name="work">Gets the services of its own scope, and the arguments of <see cref="IPartitionWork.RunAsync"/>.</param>
     public static LeaderElectionBuilder RunOnAtMost(
         this LeaderElectionBuilder builder, int count, Func<IServiceProvider, Partition, Leadership, CancellationToken, Task> work) =>
-        MemberWorkload.Add(builder, new(GroupKind.Places, count), configure: null, work);
+        builder.AddMember(new(GroupKind.Places, count), configure: null, work);
 
     /// <summary>Lists this host in a group without partitions for as long as it runs. <see cref="PartitionGroup"/> has the list.</summary>
     public static LeaderElectionBuilder JoinGroup(this LeaderElectionBuilder builder) =>
-        MemberWorkload.Add(builder, new(GroupKind.Members, 0), configure: null, (_, _, _, _) => Task.CompletedTask);
+        builder.AddMember(new(GroupKind.Members, 0), configure: null, (_, _, _, _) => Task.CompletedTask);
 
     /// <summary>Keeps <see cref="PartitionGroup.Current"/> up to date in a host that is no member, such as a gateway.</summary>
-    public static LeaderElectionBuilder ObserveGroup(this LeaderElectionBuilder builder) => new ObserverWorkload().AddTo(builder);
+    public static LeaderElectionBuilder ObserveGroup(this LeaderElectionBuilder builder) => builder.AddGroup(new ObserverWorkload());
+
+    internal static LeaderElectionBuilder AddMember(
+        this LeaderElectionBuilder builder,
+        GroupLayout layout,
+        Action<GroupOptions>? configure,
+        Func<IServiceProvider, Partition, Leadership, CancellationToken, Task> work,
+        Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>>? names = null,
+        Func<HostedElection, string?>? problem = null)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        builder.AddGroup(new MemberWorkload(work, names, problem));
+        builder.AddOptions(
+            (options => options.Layout = layout) + configure,
+            (services, name) => GroupOptions.ProblemsOf(name, services.OptionsOf<LeaderElectionOptions>(name)));
+        return builder;
+    }
+
+    private static LeaderElectionBuilder AddGroup(this LeaderElectionBuilder builder, GroupWorkload workload)
+    {
+        builder.Run(workload);
+        builder.Services.AddKeyedSingleton(builder.Name, (provider, _) =>
+        {
+            LeaderElection election = provider.Election(builder.Name);
+            PartitionGroup group = new(election, election.Runtime.Time);
+            // Probes arrive while the host still starts, before the workload has a monitor of its own.
+            election.Health.SetMonitor(new GroupMonitor(election, group, isObserver: !workload.Leads));
+            return group;
+        });
+        builder.Services.TryAddSingleton(provider => AmbiguousService.Single<PartitionGroup>(provider, "groups", group => group.Name));
+        return builder;
+    }
 
     private static Task RunAsync<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         IServiceProvider services, Partition partition, Leadership leadership, CancellationToken lost)

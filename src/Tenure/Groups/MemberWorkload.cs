@@ -13,22 +13,6 @@ internal sealed class MemberWorkload(
 {
     public override bool Leads => true;
 
-    public static LeaderElectionBuilder Add(
-        LeaderElectionBuilder builder,
-        GroupLayout layout,
-        Action<GroupOptions>? configure,
-        Func<IServiceProvider, Partition, Leadership, CancellationToken, Task> work,
-        Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>>? names = null,
-        Func<HostedElection, string?>? problem = null)
-    {
-        ArgumentNullException.ThrowIfNull(work);
-        new MemberWorkload(work, names, problem).AddTo(builder);
-        builder.AddOptions(
-            (options => options.Layout = layout) + configure,
-            (services, name) => GroupOptions.ProblemsOf(name, services.OptionsOf<LeaderElectionOptions>(name)));
-        return builder;
-    }
-
     public override Task RunAsync(HostedElection hosted, CancellationToken stopping)
     {
         GroupOptions options = hosted.Services.OptionsOf<GroupOptions>(hosted.Name);

@@ -12,6 +12,9 @@ namespace Tenure.Application;
 /// </summary>
 internal sealed class HostedApplication : IApplication
 {
+    /// <summary>The longest name of a tenant still fits after it.</summary>
+    private const int MaxTenantJobLength = 64;
+
     private readonly OrderedDictionary<string, LeaderElectionBuilder> _elections = [];
     private readonly List<Action<LeaderElectionBuilder>> _setups = [];
     private readonly Dictionary<string, string> _uses = [];
@@ -69,7 +72,19 @@ internal sealed class HostedApplication : IApplication
     {
         Claim(Name, "the application with its jobs", isShared: true);
         Claim(job.Name, "a job", isShared: false);
-        Options.Jobs.Add(Own, job);
+        int maxLength = job.Source is null ? JobDefinition.MaxNameLength : MaxTenantJobLength;
+        if (job.Name.Length > maxLength || !OptionRules.IsUnicode(job.Name))
+            throw new ArgumentException($"Job set '{Name}': the name may have {maxLength} characters of valid Unicode.");
+        if (Options.Jobs.Jobs.Count == JobSetOptions.MaxJobs)
+            throw new InvalidOperationException($"Job set '{Name}' may have {JobSetOptions.MaxJobs} jobs. Add the others to a second set.");
+        if (Services.IsReadOnly)
+            throw new InvalidOperationException($"Job set '{Name}': the host has been built. For jobs that come later, use AddTenantJob.");
+
+        if (Options.Jobs.Jobs.Count == 0) AddJobSet(Options.Jobs);
+        Options.Jobs.Jobs.Add(job.Name, job);
+        if (job.Source is not null) return;
+        Services.AddKeyedSingleton(job.Name, (host, _) => host.GetRequiredKeyedService<JobSet>(Name).GetJob(job.Name));
+        Services.TryAddSingleton(host => AmbiguousService.Single<ScheduledJob>(host, "jobs", each => each.Name));
     }
 
     public void Add(StartupStep step)
@@ -129,6 +144,16 @@ internal sealed class HostedApplication : IApplication
         string[] uses = [use, _uses[name]];
         string both = use == uses[1] ? $"{use} twice" : string.Join(" and for ", uses.Order(StringComparer.Ordinal));
         throw new InvalidOperationException($"{this} uses the name '{name}' for {both}: give one of them another name.");
+    }
+
+    /// <summary>The application becomes a job set only with its first job, so that it can be a leader instead.</summary>
+    private void AddJobSet(JobSetWorkload jobs)
+    {
+        Own.AddOptions<JobSetOptions>(options => jobs.Configure?.Invoke(options));
+        Services.AddKeyedSingleton(Name, (host, _) => new HostedJobSet(HostedElection.Find(host, Name)!, jobs));
+        Services.AddKeyedSingleton(Name, (host, _) => new JobSet(host.GetRequiredKeyedService<HostedJobSet>(Name)));
+        Services.TryAddSingleton(host => AmbiguousService.Single<JobSet>(host, "job sets", set => set.Name));
+        Own.Run(jobs);
     }
 
     private LeaderElectionBuilder Election(string name)

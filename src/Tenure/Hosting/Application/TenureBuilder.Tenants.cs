@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Tenure.Application;
-using Tenure.Groups;
 using Tenure.Jobs;
 using Tenure.Protocols.Groups;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
@@ -101,7 +100,7 @@ public sealed partial class TenureBuilder
     {
         ArgumentNullException.ThrowIfNull(run);
         LeaderElectionBuilder group = Application.Election(name, "work for each tenant", isShared: false);
-        MemberWorkload.Add(group, GroupLayout.Names, configure, RunAsync, ListTenantsAsync, WorkActivator.Check<T>);
+        group.AddMember(GroupLayout.Names, configure, RunAsync, ListTenantsAsync, WorkActivator.Check<T>);
         RequireTenants(name);
         return this;
 

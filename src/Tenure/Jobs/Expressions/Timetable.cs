@@ -146,7 +146,7 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
     private static string? ProblemOf(string[] fields) => fields switch
     {
         _ when fields.Any(field => field.Any(char.IsControl)) => "has a control character",
-        ["@reboot"] => $"is not a schedule; for work that starts with the leadership, use {nameof(LeaderElectionBuilder.RunWhileLeader)}",
+        ["@reboot"] => "is not a schedule; for work that starts with the leadership, use RunWhileLeader",
         [['@', ..]] => null,
         [['@', ..], ['/' or '.' or '~', ..], ..] or [_, _, _, _, _, ['/' or '.' or '~', ..], ..]
             or [_, _, _, _, _, _, [not ('*' or '?' or (>= '0' and <= '9')), ..], ..] =>

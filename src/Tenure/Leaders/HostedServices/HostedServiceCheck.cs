@@ -32,6 +32,8 @@ internal sealed class HostedServiceCheck(HostedElection hosted, HostedServiceSou
         return source.Moved?.ImplementationFactory is null ? constructorProblem : null;
     }
 
+    private static bool IsOfLibrary(IHostedService service) => service.GetType().Assembly == typeof(HostedServiceCheck).Assembly;
+
     private static bool IsQuartz(Type? type) =>
         type is not null && (type.FullName == "Quartz.QuartzHostedService" || IsQuartz(type.BaseType));
 
@@ -41,7 +43,7 @@ internal sealed class HostedServiceCheck(HostedElection hosted, HostedServiceSou
     /// </summary>
     private string? FindInHost()
     {
-        foreach (IHostedService outer in hosted.Services.GetServices<IHostedService>().Where(each => each is not WorkloadService))
+        foreach (IHostedService outer in hosted.Services.GetServices<IHostedService>().Where(each => !IsOfLibrary(each)))
         {
             if (IsOfClass(outer))
             {

@@ -45,8 +45,8 @@ internal sealed class HostedServiceOrder : IDisposable
         // The waits of the three phases must leave time for the service's own stop.
         _maxWaitToStop = MaxWait.AtMost(hosted.Election.Options.DrainTimeout / 4);
         // All services of the leadership share the first one's calls.
-        _calls = leadership.Token.Hosted!.Features.GetOrAdd<TaskCompletionSource[]>([.. Enumerable.Range(0, _count * Phases.Length)
-            .Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))]);
+        _calls = leadership.Token.Host(leadership).Features.GetOrAdd(Enumerable.Range(0, _count * Phases.Length)
+            .Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).ToArray());
     }
 
     /// <summary>Makes a call when the earlier ones have ended. It is null if the service has no method for the phase.</summary>

@@ -42,12 +42,6 @@ internal static class OptionsRegistration
         return services.AddOptions<TOptions>(name);
     }
 
-    /// <summary>Returns an election's options.</summary>
-    /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
-    public static TOptions OptionsOf<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
-        this IServiceProvider provider, string election) =>
-        provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(election);
-
     /// <summary>Uses the service that these options describe for the election.</summary>
     /// <param name="builder">The election.</param>
     /// <param name="configure">Sets the options of the service.</param>

@@ -1,6 +1,9 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Tenure;
 
@@ -23,6 +26,12 @@ internal static class HostCandidates
     /// </summary>
     public static bool IsDevelopment(this IServiceProvider services) =>
         services.GetService<IHostEnvironment>()?.IsDevelopment() == true && services.GetService<BackendOverride>() is null;
+
+    /// <summary>Returns an election's options.</summary>
+    /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
+    public static TOptions OptionsOf<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
+        this IServiceProvider provider, string election) =>
+        provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(election);
 
     /// <param name="runtime">By default, the one that all elections of the host share.</param>
     public static ElectionContext ContextOf(this IServiceProvider services, string name, ElectionRuntime? runtime = null)

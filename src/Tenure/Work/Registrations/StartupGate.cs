@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Tenure;
 
 /// <summary>
-/// Holds back all workloads of a host until each of its elections has passed its <see cref="StartupChecks"/>. Otherwise, a
+/// Holds back all workloads of a host until each of its elections has passed its startup checks. Otherwise, a
 /// host that fails to start would first take leaderships, and use up the attempts of ticks.
 /// </summary>
 internal sealed class StartupGate

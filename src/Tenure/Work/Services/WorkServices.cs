@@ -98,7 +98,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         throw new InvalidOperationException(
             $"Election '{election.Name}': the factory of {perLeadership.Type.DisplayName()} returns the singleton "
             + $"{shared.Type.DisplayName()}, which requests use too. "
-            + $"Add {nameof(LeaderElectionBuilder.CreatePerLeadership)}<{shared.Type.DisplayName()}>() to the election.");
+            + $"Add CreatePerLeadership<{shared.Type.DisplayName()}>() to the election.");
     }
 
     /// <summary>Logs what the container keeps from being fenced. Returns why the works could never run, or null.</summary>
@@ -109,12 +109,12 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         if (election.PerLeadership.FirstOrDefault(type => host.GetServices<IHostedService>().Any(type.IsInstanceOfType)) is { } hosted)
         {
             return $"{hosted.DisplayName()} is a hosted service, and nothing would start the instance that "
-                + $"{nameof(LeaderElectionBuilder.CreatePerLeadership)} creates. Replace its AddHostedService with RunWhileLeader.";
+                + "CreatePerLeadership creates. Replace its AddHostedService with RunWhileLeader.";
         }
 
         Type? unfit = election.PerLeadership.FirstOrDefault(type => Graph.Find(type, key: null) is { Factory: null, Construction: null });
         return unfit is not null
-            ? $"{nameof(LeaderElectionBuilder.CreatePerLeadership)} cannot create a {unfit.DisplayName()}. "
+            ? $"CreatePerLeadership cannot create a {unfit.DisplayName()}. "
                 + "Register it and its dependencies, by its class or with a factory, and not as an instance."
             : null;
     }

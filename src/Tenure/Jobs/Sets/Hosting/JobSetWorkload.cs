@@ -1,15 +1,10 @@
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Tenure.Jobs;
 
 /// <summary>The jobs that an application has declared.</summary>
 internal sealed class JobSetWorkload : IWorkload
 {
-    /// <summary>The longest name of a tenant still fits after it.</summary>
-    private const int MaxTenantJobLength = 64;
-
     public OrderedDictionary<string, JobRegistration> Jobs { get; } = [];
 
     /// <summary>The calls of <c>UseSchedule</c>, by their jobs.</summary>
@@ -35,25 +30,6 @@ internal sealed class JobSetWorkload : IWorkload
     public string HealthCheckPrefix => "jobs";
 
     public IEnumerable<string> NamedElections => Jobs.Values.Where(job => job.Source is null).Select(job => job.Name);
-
-    /// <summary>The application becomes a job set only with its first job, so that it can be a leader instead.</summary>
-    public void Add(LeaderElectionBuilder application, JobRegistration job)
-    {
-        (string set, string name) = (application.Name, job.Name);
-        int maxLength = job.Source is null ? JobDefinition.MaxNameLength : MaxTenantJobLength;
-        if (name.Length > maxLength || !OptionRules.IsUnicode(name))
-            throw new ArgumentException($"Job set '{set}': the name may have {maxLength} characters of valid Unicode.");
-        if (Jobs.Count == JobSetOptions.MaxJobs)
-            throw new InvalidOperationException($"Job set '{set}' may have {JobSetOptions.MaxJobs} jobs. Add the others to a second set.");
-        if (application.Services.IsReadOnly)
-            throw new InvalidOperationException($"Job set '{set}': the host has been built. For jobs that come later, use AddTenantJob.");
-
-        if (Jobs.Count == 0) AddTo(application);
-        Jobs.Add(name, job);
-        if (job.Source is not null) return;
-        application.Services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredKeyedService<JobSet>(set).GetJob(name));
-        application.Services.TryAddSingleton(provider => AmbiguousService.Single<ScheduledJob>(provider, "jobs", each => each.Name));
-    }
 
     public string? ProblemOf(IFence fence) => fence is IMultiElectionFence
         ? null
@@ -113,16 +89,6 @@ internal sealed class JobSetWorkload : IWorkload
                let schedule = (name is null ? null : own?.GetValueOrDefault(name)) ?? common
                select new NamedSchedule(name, schedule.Expression, schedule.TimeZoneOr(job.Options.TimeZone)) { Fallback = fallback },
         ];
-    }
-
-    private void AddTo(LeaderElectionBuilder application)
-    {
-        application.AddOptions<JobSetOptions>(options => Configure?.Invoke(options));
-        application.Services
-            .AddKeyedSingleton(application.Name, (provider, _) => new HostedJobSet(HostedElection.Find(provider, application.Name)!, this))
-            .AddKeyedSingleton(application.Name, (provider, name) => new JobSet(provider.GetRequiredKeyedService<HostedJobSet>(name)))
-            .TryAddSingleton(provider => AmbiguousService.Single<JobSet>(provider, "job sets", set => set.Name));
-        application.Run(this);
     }
 
     /// <summary>
