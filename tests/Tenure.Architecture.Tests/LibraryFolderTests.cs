@@ -66,7 +66,11 @@ public sealed partial class LibraryFolderTests
     public void A_backend_package_uses_only_the_internals_for_backends(string package, params string[] also)
     {
         CSharpCompilation backend = Compile(package, $"src/{package}/").AddReferences(Compilation.ToMetadataReference());
-        string[] forBackends = ["Elections/", "Work/", "Backends/Shared/", "Backends/Records/", "Backends/LeaderElection.", .. also];
+        string[] forBackends =
+        [
+            "Elections/", "Work/", "Backends/Shared/", "Backends/Records/", "Backends/LeaderElection.",
+            "Hosting/Builder/LeaderElectionBuilder.cs", "Hosting/Options/", .. also,
+        ];
 
         ForbiddenUses(backend, "src/", forBackends, symbol => symbol.DeclaredAccessibility == Accessibility.Internal).ShouldBeEmpty();
     }
