@@ -56,7 +56,6 @@ public static partial class TenureServiceCollectionExtensions
         services.TryAddSingleton(provider => Single<ILeaderStatus>(provider, services));
         services.TryAddSingleton(provider => new TenureRepair(provider));
         services.TryAddSingleton(provider => new ReplicaReporter(provider));
-        services.TryAddSingleton<WorkloadWatch>(StartWatches);
         return builder;
 
         Registration RegistrationIn(IServiceProvider provider) => provider.GetRequiredKeyedService<Registration>(name);
@@ -76,13 +75,6 @@ public static partial class TenureServiceCollectionExtensions
             .AddSingleton(provider => AsHostFence(provider.GetRequiredService<FencedDirectory>()))
             .AddSingleton<IHostedService>(
                 provider => new FencedDirectoryCheck(provider.GetRequiredService<FencedDirectory>(), ScopesIn(provider, services)));
-    }
-
-    private static void StartWatches(HostedElection hosted, CancellationToken stopping)
-    {
-        JobWatch.Start(hosted, stopping);
-        DumpMonitor.Start(hosted, stopping);
-        hosted.Services.GetRequiredService<ReplicaReporter>().Start();
     }
 
     private static HostFence AsHostFence(FencedDirectory directory) => new(directory, () => directory.Peek().Scope);

@@ -69,7 +69,7 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
         }
     }
 
-    /// <inheritdoc cref="WorkloadGate"/>
+    /// <summary>Returns when a workload may begin. An exception stops the host.</summary>
     public async Task WaitAsync(HostedElection hosted, CancellationToken stopping)
     {
         ElectionJournal journal = hosted.Election.Journal;

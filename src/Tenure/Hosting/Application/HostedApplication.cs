@@ -47,8 +47,6 @@ internal sealed class HostedApplication : IApplication
     /// <summary>False once a module has called <c>WithoutDatabase</c>.</summary>
     public bool HasDatabase { get; set; } = true;
 
-    bool IApplication.CreatesTables => Options.CreateTables;
-
     /// <summary>The registration with the application's name. It owns the steps and the jobs.</summary>
     public LeaderElectionBuilder Own { get; }
 
@@ -162,7 +160,6 @@ internal sealed class HostedApplication : IApplication
         _elections[name] = election = _addElection(name).AddService();
         election.Registration.Application = this;
         election.UseBuiltInBackend((host, context) => host.GetRequiredKeyedService<BackendFactory>(Name)(context));
-        Services.AddKeyedSingleton<WorkloadGate>(name, (host, _) => host.GetRequiredKeyedService<ApplicationCheck>(Name).WaitAsync);
         Services.AddKeyedSingleton(name, (host, _) => CreateFence(host, election));
         Services.AddSingleton(host => host.GetRequiredKeyedService<SqlFence>(name).Dumps);
         // The application's filters follow, and may need a context too.

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Http;
 using Microsoft.Extensions.Options;
+using Tenure.Application;
 
 namespace Tenure;
 
@@ -38,8 +39,8 @@ public sealed partial class LeaderElectionBuilder
         ? throw new InvalidOperationException($"Election '{Name}' cannot be changed, because its host has been built.")
         : Registration;
 
-    /// <inheritdoc cref="IApplication.CreatesTables"/>
-    internal bool CreatesTables => Registration.Application?.CreatesTables != false;
+    /// <summary>The default of a SQL backend's <c>CreateTable</c>. Modules call in any order, so ask only in a built container.</summary>
+    internal bool CreatesTables => Registration.Application is not HostedApplication { Options.CreateTables: false };
 
     /// <summary>Whether the host is a member of a group of this name. It is final only when the container has been built.</summary>
     public bool IsGroup => Registration.HasPartitions;

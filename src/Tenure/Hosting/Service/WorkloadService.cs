@@ -1,6 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Tenure.Application;
+using Tenure.Repair;
+using Tenure.Replicas;
+using Tenure.Startup;
 
 namespace Tenure;
 
@@ -59,9 +63,12 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
             if (_startup is not null && !await _startup.WaitAsync(stopping.Token)) return;
             // After a failed start, the host disposes of its services, and an error about them would hide the real one.
             stopping.Token.ThrowIfCancellationRequested();
-            if (hosted.Services.GetKeyedService<WorkloadGate>(hosted.Name) is { } gate) await gate(hosted, stopping.Token);
+            if (hosted.Registration.Application is HostedApplication application)
+                await hosted.Services.GetRequiredKeyedService<ApplicationCheck>(application.Name).WaitAsync(hosted, stopping.Token);
             _servers.Start(stoppingToken);
-            hosted.Services.GetService<WorkloadWatch>()?.Invoke(hosted, stoppingToken);
+            JobWatch.Start(hosted, stoppingToken);
+            DumpMonitor.Start(hosted, stoppingToken);
+            hosted.Services.GetRequiredService<ReplicaReporter>().Start();
             await workload.RunAsync(hosted, stopping.Token);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)

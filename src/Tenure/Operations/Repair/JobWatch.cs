@@ -45,7 +45,6 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
 
     private TimeProvider Time => Context.Runtime.Time;
 
-    /// <summary>It is a <see cref="WorkloadWatch"/>.</summary>
     public static void Start(HostedElection hosted, CancellationToken stopping)
     {
         // A test may give all its contexts one connection, which must not be used from the background.

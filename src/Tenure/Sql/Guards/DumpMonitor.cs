@@ -16,7 +16,6 @@ internal sealed class DumpMonitor(HostedElection hosted, DumpCheck[] checks) : I
 
     private ElectionContext Context => hosted.Election.Context;
 
-    /// <summary>It is a <see cref="WorkloadWatch"/>.</summary>
     public static void Start(HostedElection hosted, CancellationToken stopping)
     {
         DumpCheck[] checks = [.. hosted.Services.GetServices<DumpCheck>().Where(check => check.Election == hosted.Name)];

@@ -5,9 +5,6 @@ internal interface IApplication
 {
     bool HasDatabase { get; }
 
-    /// <summary>The default of a SQL backend's <c>CreateTable</c>.</summary>
-    bool CreatesTables { get; }
-
     /// <summary>Checks the application, and returns the fence in its database; null if it has none.</summary>
     IFence? CreateFence(IServiceProvider host, string election);
 
