@@ -6,7 +6,6 @@ using Tenure;
 using Tenure.Jobs;
 using Tenure.Groups;
 using Tenure.InMemory;
-using Tenure.Repair;
 using Tenure.Replicas;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -126,7 +125,8 @@ public static partial class TenureServiceCollectionExtensions
     {
         // A job set or an application has no leader of its own, so it does not make an election ambiguous.
         string[] all = services.ElectionNames();
-        string[] names = [.. all.Where(each => Registration.Find(provider, each) is not ({ Workload: JobSetWorkload } or { IsIdle: true }))];
+        string[] names =
+            [.. all.Where(each => Registration.Find(provider, each) is not ({ Workload: JobSetWorkload } or { IsIdle: true }))];
         if (names is []) names = all;
         return names is [var name]
             ? provider.GetRequiredKeyedService<TService>(name)

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure;
 
-/// <summary>What a logger of the user has been told. Candidates without a host have nothing in common but that logger.</summary>
+/// <summary>What was reported to a logger of the user. Candidates without a host have nothing in common but that logger.</summary>
 internal sealed class LoggerHistory
 {
     /// <summary>A backend of the user's may name each record in its warnings. Beyond this many, they can repeat.</summary>

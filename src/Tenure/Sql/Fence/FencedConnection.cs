@@ -23,8 +23,8 @@ internal sealed class FencedConnection
     /// <summary>The session of its latest fenced transaction, until it is closed.</summary>
     public FencedSession? Session { private get; set; }
 
-    /// <summary>The token that it shows to the guards of SQLite.</summary>
-    public SqliteSession.Shown? ShownToSqlite { get; set; }
+    /// <summary>What its database's provider keeps about it.</summary>
+    public Features Features => field ??= new();
 
     /// <summary>Returns null if no fence has used the connection.</summary>
     public static FencedConnection? Find(DbConnection connection) => States.TryGetValue(connection, out var state) ? state : null;

@@ -53,14 +53,16 @@ internal sealed class SqliteSession
     public static void Show(DbConnection connection, DbTransaction? transaction, FencingToken token)
     {
         if (Handle?.DeclaringType!.IsInstanceOfType(connection) != true || CreateFunction is null) return;
-        (FencedConnection.Of(connection).ShownToSqlite ??= new(connection)).Set(transaction, token);
+        Features state = FencedConnection.Of(connection).Features;
+        Shown shown = state.Find<Shown>() ?? state.GetOrAdd(new Shown(connection));
+        shown.Set(transaction, token);
     }
 
     private void Evaluate(object context, object state, object arguments) =>
         SetResult!.Invoke(null, [context, _shown.TryGetTarget(out Shown? shown) ? shown.TextFor(_handle.Target) : ""]);
 
     /// <summary>What a connection object shows. It may be closed: Dapper opens it only after the condition was made.</summary>
-    internal sealed class Shown
+    private sealed class Shown
     {
         private readonly DbConnection _connection;
         private DbTransaction? _transaction;
