@@ -124,7 +124,7 @@ internal abstract class Server : IAsyncDisposable
         public override Endpoint Connect(string lane, Place place, Relay? relay)
         {
             string text = $"{server.ConnectionString};Port={relay?.Port ?? server.Port};Database={DatabaseOf(lane, place)};"
-                + "Connection Timeout=60;Allow User Variables=true;Use Affected Rows=false";
+                + "Connection Timeout=60;Allow User Variables=true;Use Affected Rows=false;Allow Load Local Infile=true";
             return new(text, new MySqlDataSource(text));
         }
 
