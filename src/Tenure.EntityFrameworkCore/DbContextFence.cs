@@ -75,7 +75,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         Func<DbConnection, Task<T>> action, T withoutDatabase, CancellationToken cancellationToken, bool checksGuards = false)
     {
         CallerContext.Leave();
-        using IDisposable outside = Leadership.Leave();
+        using IDisposable outside = RunFlow.Leave();
         await using AsyncServiceScope scope = services.CreateAsyncScope();
         TContext? context = TryResolve(scope, out Exception? failure);
         // With ServerVersion.AutoDetect, an outage shows here. It must not pass for a missing tenant, which needs no raise.

@@ -59,6 +59,7 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
         where TContext : DbContext
     {
         UnregisteredContexts.Watch();
+        DriverCheck.Start();
         _ = host.GetRequiredService<FencedContexts>().Of(fence.Scope);
         return DbContextFence<TContext>.Create(host, fence, options);
     }

@@ -141,7 +141,7 @@ public static class FenceDatabaseFacadeExtensions
         LeaderContext? leader = LeaderOf(database);
         leader?.ThrowIfCannotWrite();
         leader?.State.IsUnfenced = true;
-        UnprotectedWrites.AreIntended = true;
+        RunFlow.Exempt();
         try
         {
             await work(cancellationToken);

@@ -24,17 +24,6 @@ public sealed partial class DependencyTests
     }
 
     [Fact]
-    public async Task A_pooled_context_causes_no_warning()
-    {
-        await using Leader leader = await Leader.StartAsync(database, election =>
-            election.FenceDbContext<Shop>().Services.AddDbContextPool<Shop>(options => database.Configure(options)));
-
-        leader.WorkServices.GetRequiredService<Shop>();
-
-        leader.Warnings.ShouldBeEmpty();
-    }
-
-    [Fact]
     public async Task A_pooled_context_is_fenced_in_a_list_that_has_a_singleton()
     {
         await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().Services
@@ -54,21 +43,6 @@ public sealed partial class DependencyTests
 
         leader.WorkServices.GetKeyedServices<IHandler>(KeyedService.AnyKey).Cast<Handler<Shop>>().Single().Value
             .ShouldBeSameAs(leader.WorkServices.GetRequiredService<Shop>());
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_singleton_is_named_although_its_factory_passes_what_is_not_registered(bool takesDelegate)
-    {
-        await using Leader leader = await StartAsync(election => election.Services.AddTransient<Sources>()
-            .AddSingleton<IHandler>(services => takesDelegate
-                ? new Handler<Func<Shop>>(services.GetRequiredService<IDbContextFactory<Shop>>().CreateDbContext)
-                : new BatchHandler(services.GetRequiredService<Sources>(), Size: 100)));
-
-        leader.WorkServices.GetRequiredService<IHandler>();
-
-        leader.Warnings.ShouldHaveSingleItem().ShouldContain("the singleton IHandler");
     }
 
     [Fact]
@@ -119,11 +93,11 @@ public sealed partial class DependencyTests
             host => host.ConfigureContainer(new AutofacServiceProviderFactory()));
         await using Autofac.ILifetimeScope scope = leader.WorkServices.GetAutofacRoot().BeginLifetimeScope();
         Shop ofAutofac = leader.InWork(() => Autofac.ResolutionExtensions.Resolve<Shop>(scope));
-        await ofAutofac.AddOrderAsync("leader");
+        await leader.InWork(() => ofAutofac.AddOrderAsync("leader"));
 
         await leader.SupersedeAsync();
 
-        await Should.ThrowAsync<FenceRefusedException>(() => ofAutofac.AddOrderAsync("stale"));
+        await Should.ThrowAsync<FenceRefusedException>(() => leader.InWork(() => ofAutofac.AddOrderAsync("stale")));
         await Should.ThrowAsync<FenceRefusedException>(() => leader.WorkServices.GetRequiredService<Shop>().AddOrderAsync("stale"));
     }
 
@@ -162,8 +136,6 @@ public sealed partial class DependencyTests
     private sealed class IdleHandler : IHandler;
 
     private sealed record Handler<T>(T Value) : IHandler;
-
-    private sealed record BatchHandler(Sources Sources, int Size) : IHandler;
 
     private sealed class HostedQueue : BackgroundService
     {

@@ -74,7 +74,7 @@ public sealed partial class DependencyTests(SqliteDatabase database) : IClassFix
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_loop_of_a_singleton_inherits_no_leadership_and_is_named(bool hasFactory)
+    public async Task The_loop_of_a_singleton_inherits_no_leadership(bool hasFactory)
     {
         await using Leader leader = await StartAsync(election => _ = hasFactory
             ? election.Services.AddScoped(typeof(Holder<>)).AddSingleton(services => ActivatorUtilities.CreateInstance<AuditLog>(services))
@@ -85,7 +85,6 @@ public sealed partial class DependencyTests(SqliteDatabase database) : IClassFix
         await leader.Services.GetRequiredService<AuditLog>().WriteAsync("request");
 
         (await database.ReadAsync()).ShouldBe(["seed", "request"]);
-        leader.Warnings.ShouldHaveSingleItem().ShouldContain("the singleton AuditLog, which can write with Shop");
     }
 
     [Fact]
@@ -112,7 +111,7 @@ public sealed partial class DependencyTests(SqliteDatabase database) : IClassFix
     }
 
     [Fact]
-    public async Task A_work_that_is_a_singleton_is_named_and_can_enter_its_leadership_in_a_callback()
+    public async Task A_work_that_is_a_singleton_can_enter_its_leadership_in_a_callback()
     {
         await using Leader leader =
             await StartAsync(election => election.RunWhileLeader<SharedConsumer>().Services.AddSingleton<SharedConsumer>());
@@ -122,22 +121,10 @@ public sealed partial class DependencyTests(SqliteDatabase database) : IClassFix
         await leader.Services.GetRequiredService<SharedConsumer>().StoreAsync("request");
 
         (await database.ReadAsync()).ShouldBe(["seed", "request"]);
-        leader.Warnings.ShouldHaveSingleItem().ShouldContain("the work SharedConsumer is a singleton");
     }
 
     [Fact]
-    public async Task A_factory_that_ignores_the_containers_options_is_named()
-    {
-        await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().Services
-            .AddDbContext<Shop>(options => database.Configure(options)).AddSingleton<IDbContextFactory<Shop>>(new OwnFactory(database)));
-
-        await using Shop shop = await leader.WorkServices.GetRequiredService<IDbContextFactory<Shop>>().CreateDbContextAsync();
-
-        leader.Warnings.ShouldHaveSingleItem().ShouldContain("created without the options of AddDbContext");
-    }
-
-    [Fact]
-    public async Task With_another_container_the_direct_dependencies_are_fenced_and_the_startup_says_so()
+    public async Task With_another_container_the_direct_dependencies_are_fenced_in_a_callback()
     {
         await using Leader leader = await Leader.StartAsync(
             database,
@@ -147,7 +134,6 @@ public sealed partial class DependencyTests(SqliteDatabase database) : IClassFix
         await leader.SupersedeAsync();
 
         await Should.ThrowAsync<FenceRefusedException>(() => leader.Services.GetRequiredService<Bus>().PublishAsync("stale"));
-        leader.Warnings.ShouldHaveSingleItem().ShouldContain("with the container AutofacServiceProvider");
     }
 
     private Task<Leader> StartAsync(Action<LeaderElectionBuilder> add, bool isPooled = false) => Leader.StartAsync(database, election =>
@@ -172,11 +158,6 @@ public sealed partial class DependencyTests(SqliteDatabase database) : IClassFix
             provider.GetRequiredService<Func<Shop>>()(),
             new Shop(options),
         ];
-    }
-
-    private sealed class OwnFactory(Database database) : IDbContextFactory<Shop>
-    {
-        public Shop CreateDbContext() => database.Open();
     }
 
     /// <summary>A stand-in for the client of a message broker, which calls its handler on the publisher's thread.</summary>

@@ -161,7 +161,7 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
             Arrival.Of(context).Body?.StopKeeping();
             context.RequestAborted = abort.Token;
             context.RequestServices = LeaderRequestServices.Wrap(services, leadership);
-            Leadership.Current = leadership;
+            RunFlow.Begin(new RunContext(leadership));
             await handle(context);
             // The JSON writers take a cancelled request for a client that has left. They stop without an error, and the
             // server would end the partial body like a complete one.

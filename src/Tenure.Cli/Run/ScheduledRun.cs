@@ -51,7 +51,7 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
 
         async Task LeadAsync(Leadership leadership)
         {
-            JobLeader leader = new(election, job.Runner, (_, tick, _, end) => command.RunAsync(tick, leadership, end, stopping));
+            JobLeader leader = new(election, job.Runner, (_, tick, end) => command.RunAsync(tick, leadership, end, stopping));
             await leader.RunTicksAsync(services: null, leadership, stop.Token);
             if (stop.IsCancellationRequested || election.Clock.IsWrong) return;
             if (job.HasFoundAlias)

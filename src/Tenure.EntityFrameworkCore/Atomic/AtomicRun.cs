@@ -14,12 +14,14 @@ namespace Tenure.EntityFrameworkCore;
 /// </summary>
 internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxRetryCount: 0, TimeSpan.Zero)
 {
+    private volatile bool _hasEnded;
+
     public override bool RetriesOnFailure => true;
 
     public static async Task RunAsync(
         DbContext owner, WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost)
     {
-        IEffect run = WorkConnection.EffectOf(scope)!;
+        IEffect run = scope.Context.Effect!;
         if (Providers.IsInMemory(owner.Database))
         {
             await RunAndSaveAsync();
@@ -50,7 +52,15 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             foreach (DbContext context in NearbyContexts.Of(run).All.Append(owner).Where(EntityFrameworkInternals.MayHaveConnection))
                 JoinUnlessDisposed(context);
             if (all.PreparesSessions && Providers.Find(owner)!.HasUsers) await holder.CloseAsync();
-            await new AtomicRun(owner).ExecuteAsync(RunAndSaveAsync);
+            AtomicRun strategy = new(owner);
+            try
+            {
+                await strategy.ExecuteAsync(RunAndSaveAsync);
+            }
+            finally
+            {
+                strategy._hasEnded = true;
+            }
         }
 
         // A tick that commits without its changes would never run again.
@@ -84,6 +94,12 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         Current = null;
         EntityFrameworkInternals.SetBuffering(context, context.GetService<IExecutionStrategy>().RetriesOnFailure);
         Current = outer;
+    }
+
+    /// <summary>Gives a task that has outlived its run the retries of its contexts back. Call it outside an async method.</summary>
+    public static void LeaveIfEnded()
+    {
+        if (Current is AtomicRun { _hasEnded: true }) Current = null;
     }
 
     protected override bool ShouldRetryOn(Exception exception) => false;

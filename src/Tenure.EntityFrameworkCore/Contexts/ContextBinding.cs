@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Reflection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -8,15 +7,7 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>Gives a work factories and options whose contexts belong to its leadership, whichever thread creates them.</summary>
 internal sealed class ContextBinding(string election, FencedContexts contexts) : IServiceBinding
 {
-    private readonly ConcurrentDictionary<Type, Type?> _writingDependencies = [];
-
-    public string Name => string.Join(", ", contexts.Of(election).Select(type => type.DisplayName()));
-
     public bool Covers(Type type) => type == typeof(DbContextOptions) || ContextsOf(type).Any();
-
-    public bool Fences(Type type) => type == typeof(DbContextOptions) || ContextsOf(type).Any(IsFenced);
-
-    public bool CanBind(Type type) => IsFactory(type) || type.IsAssignableTo(typeof(DbContextOptions));
 
     public object Bind(ServiceNode node, object service, WorkScope scope)
     {
@@ -24,9 +15,9 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
         return service switch
         {
             _ when IsFactory(node.Type) => Activator.CreateInstance(
-                typeof(LeaderFactory<>).MakeGenericType(node.Type.GenericTypeArguments), this, service, scope, node.IsSingleton)!,
+                typeof(LeaderFactory<>).MakeGenericType(node.Type.GenericTypeArguments), service, scope, node.IsSingleton)!,
             DbContextOptions options when IsFenced(options.ContextType) => OptionsOwner.Bind(options, scope),
-            DbContext context => Inspect(context, scope, mayBeShared: node.IsSingleton || IsTiedByConstructor(context)),
+            DbContext context => Inspect(context, mayBeShared: node.IsSingleton || IsTiedByConstructor(context)),
             _ => service,
         };
     }
@@ -53,38 +44,18 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
     private bool IsTiedByConstructor(DbContext context) =>
         context.ContextId.Lease == 0 && contexts.Of(election).Contains(context.GetType());
 
-    /// <summary>
-    /// Checks a context that a work has just received. The startup cannot check a context that needs a tenant, nor the application's own
-    /// factory or pool.
-    /// </summary>
-    private DbContext Inspect(DbContext context, WorkScope scope, bool mayBeShared)
+    /// <summary>Ties a context from the application's own factory or pool, which no hook has seen.</summary>
+    private static DbContext Inspect(DbContext context, bool mayBeShared)
     {
-        Type type = context.GetType();
-        WorkServices host = scope.Services;
-        if (context.ContextId.Lease > 0) WarnOfDependency(type, host);
         // Dapper may use a connection that exists already, before any event of EF Core.
-        if (AtomicTransaction.Of(WorkConnection.EffectOf(scope)) is not null && EntityFrameworkInternals.MayHaveConnection(context))
+        if (AtomicTransaction.Of(RunContext.Current?.Effect) is not null && EntityFrameworkInternals.MayHaveConnection(context))
             Participant.Join(ContextFences.Of(context), context);
-        // The state is available without running OnConfiguring, which may need a tenant that the work has yet to set.
-        if (ContextState.Find(context)?.Owner is not null) return context;
-        if (!mayBeShared) ContextOwnership.TieToCaller(context, context.ContextId);
-        bool lacksOptions = IsFenced(type) && ContextFences.Of(context) is null && !Providers.IsInMemory(context.Database);
-        if (lacksOptions && host.Unprotected.IsFirst(WriteCheck.SubjectOf(type.DisplayName())))
-            host.Logger.ContextNotFenced(election, type.DisplayName());
+        if (!mayBeShared && ContextState.Find(context) is null or { Owner: null, Participant: null })
+            ContextOwnership.OnCreated(context, context.ContextId);
         return context;
     }
 
-    private Type? FindWritingDependency(Type context, WorkServices host) => _writingDependencies.GetOrAdd(
-        context, _ => IsFenced(context) ? host.FindWritingDependency(context, ignored: typeof(DbContextOptions)) : null);
-
-    private void WarnOfDependency(Type context, WorkServices host)
-    {
-        if (FindWritingDependency(context, host) is { } service && host.Unprotected.IsFirst((context, service)))
-            host.Logger.DependencyNotFenced(election, context.DisplayName(), service.DisplayName());
-    }
-
-    private sealed class LeaderFactory<TContext>(
-        ContextBinding binding, IDbContextFactory<TContext> factory, WorkScope scope, bool isSingleton)
+    private sealed class LeaderFactory<TContext>(IDbContextFactory<TContext> factory, WorkScope scope, bool isSingleton)
         : IDbContextFactory<TContext>
         where TContext : DbContext
     {
@@ -93,7 +64,13 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
             using (scope.Enter()) return Inspect(TryConstruct() ?? factory.CreateDbContext());
         }
 
-        public async Task<TContext> CreateDbContextAsync(CancellationToken cancellationToken = default)
+        public Task<TContext> CreateDbContextAsync(CancellationToken cancellationToken = default)
+        {
+            AtomicRun.LeaveIfEnded();
+            return CreateAsync(cancellationToken);
+        }
+
+        private async Task<TContext> CreateAsync(CancellationToken cancellationToken)
         {
             CallerContext.Leave();
             using (scope.Enter()) return Inspect(TryConstruct() ?? await factory.CreateDbContextAsync(cancellationToken));
@@ -105,21 +82,14 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
         /// </summary>
         private TContext? TryConstruct()
         {
-            bool mayNeedTenant = scope.PrepareNested is not null && typeof(TContext).GetConstructors().Any(HasServices);
-            if (!isSingleton || (!mayNeedTenant && binding.FindWritingDependency(typeof(TContext), scope.Services) is null)) return null;
-            if (EntityFrameworkInternals.IsPlainFactory(factory))
-            {
-                // The factory may outlive a nested scope.
-                WorkScope services = scope.IsDisposed ? scope.Root : scope;
-                return ActivatorUtilities.CreateInstance<TContext>(services, services.GetRequiredService<DbContextOptions<TContext>>());
-            }
-
-            binding.WarnOfDependency(typeof(TContext), scope.Services);
-            return null;
-
-            static bool HasServices(ConstructorInfo constructor) => constructor.GetParameters().Length > 1;
+            bool hasServices = typeof(TContext).GetConstructors().Any(constructor => constructor.GetParameters().Length > 1);
+            if (!isSingleton || !hasServices || !EntityFrameworkInternals.IsPlainFactory(factory)) return null;
+            // The factory may outlive its scope.
+            WorkScope services = scope.IsDisposed ? scope.Root : scope;
+            if (services.IsDisposed) return null;
+            return ActivatorUtilities.CreateInstance<TContext>(services, services.GetRequiredService<DbContextOptions<TContext>>());
         }
 
-        private TContext Inspect(TContext context) => (TContext)binding.Inspect(context, scope, mayBeShared: false);
+        private TContext Inspect(TContext context) => (TContext)ContextBinding.Inspect(context, mayBeShared: false);
     }
 }

@@ -30,11 +30,11 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
         if (context is null) return null;
         ContextState? state = ContextState.Find(context);
         if (state is { IsUnfenced: true } or { Participant: not null }) return null;
-        Leadership? caller = IfFencing(Leadership.Current);
-        Leadership? owner = IfFencing(state?.Owner);
-        if ((owner ?? caller) is not { } leadership || Providers.IsInMemory(context.Database)) return null;
+        RunContext? run = IfFencing(RunContext.Of(IfFencing(state?.Owner)));
+        if (run is null || Providers.IsInMemory(context.Database)) return null;
+
         state ??= ContextState.Create(context, context.ContextId, owner: null);
-        return new LeaderContext(context, state, this, FenceOf(leadership)!, leadership, caller);
+        return new LeaderContext(context, state, this, FenceOf(run)!, run, IfFencing(RunContext.Current)?.Leadership);
     }
 
     public VisitedDatabases VisitedBy(Leadership leadership) => _visited.GetOrCreateValue(leadership.Token);
@@ -52,11 +52,7 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
             type.GetMember(name) is not [var only] || only.DeclaringType!.Assembly != typeof(TInterceptor).Assembly;
     }
 
-    private Leadership? IfFencing(Leadership? leadership)
-    {
-        bool isFenced = leadership is not null && FenceOf(leadership) is not null;
-        return isFenced && StepTransaction.Of(leadership!.Token)?.HasSucceeded != true ? leadership : null;
-    }
+    private RunContext? IfFencing(RunContext? run) => run is not null && FenceOf(run) is not null ? run : null;
 
-    private SqlFence? FenceOf(Leadership leadership) => SqlFence.FindFor(leadership.Token, ofElection);
+    private SqlFence? FenceOf(RunContext run) => SqlFence.FindFor(run.Token, ofElection);
 }

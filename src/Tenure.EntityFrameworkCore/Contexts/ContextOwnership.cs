@@ -5,8 +5,8 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
-/// Ties a context to the leadership in whose work it is resolved. It then stays fenced on threads to which
-/// <see cref="Leadership.Current"/> does not flow, and after the work has ended.
+/// Notes each context that is created in a run. One that the run's own scope creates is tied to it, and so stays fenced on threads
+/// to which <see cref="Leadership.Current"/> does not flow.
 /// </summary>
 internal static class ContextOwnership
 {
@@ -14,16 +14,30 @@ internal static class ContextOwnership
     {
         IEnumerable<IInterceptor> interceptors = options.FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
         using IDisposable? entry = interceptors.OfType<OptionsOwner>().LastOrDefault()?.Claim(options)?.Enter();
-        if (TieToCaller(context, context.ContextId)?.Owner is null) return;
+        if (OnCreated(context, context.ContextId) is null) return;
+        if (options.Extensions.OfType<RelationalOptionsExtension>().FirstOrDefault() is not { Connection: { } connection } relational)
+            return;
+
+        // A provider prepares only a connection of its own driver.
+        if (connection is WorkConnection shared)
+        {
+            connection = shared.Driver;
+            DbContextOptionsBuilder unwrapped = new(options);
+            ((IDbContextOptionsBuilderInfrastructure)unwrapped).AddOrUpdateExtension(relational.WithConnection(connection));
+            EntityFrameworkInternals.ReplaceOptions(context, unwrapped.Options);
+        }
 
         // EF Core has no event for a connection that the application has put into the options.
-        if (options.Extensions.OfType<RelationalOptionsExtension>().FirstOrDefault()?.Connection is { } connection)
-            interceptors.OfType<ConnectionFence>().FirstOrDefault()?.Watch(context, connection);
+        interceptors.OfType<ConnectionFence>().FirstOrDefault()?.Watch(context, connection);
     }
 
-    /// <summary>Returns null outside a work.</summary>
-    public static ContextState? TieToCaller(DbContext context, DbContextId lease) =>
-        Leadership.Current is not null || context is HookSelfTest.Probe
-            ? ContextState.Create(context, lease, Leadership.Current)
-            : null;
+    /// <summary>Returns null outside a run.</summary>
+    public static ContextState? OnCreated(DbContext context, DbContextId lease)
+    {
+        AtomicRun.LeaveIfEnded();
+        RunContext? run = RunContext.Current;
+        if (run is null && context is not HookSelfTest.Probe) return null;
+        RetryCheck.OnCreated(context, lease, run?.Effect);
+        return ContextState.Create(context, lease, RunFlow.Resolving);
+    }
 }

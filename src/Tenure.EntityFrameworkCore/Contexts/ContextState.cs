@@ -15,28 +15,21 @@ internal sealed class ContextState
 
     private readonly DbContextId _lease;
 
-    private ContextState(DbContextId lease, Leadership? owner)
+    private ContextState(DbContextId lease, RunContext? owner)
     {
         _lease = lease;
         Owner = owner;
-        Creator = owner is null ? null : Leadership.Replaced ?? owner;
-        Attempt = owner is null ? null : TickAttempt.Current;
+        Creator = owner is null ? null : (RunFlow.Replaced ?? owner).Leadership;
     }
 
-    /// <summary>The leadership in whose work the context was resolved, or null if that was elsewhere.</summary>
-    public Leadership? Owner { get; }
+    /// <summary>The run whose scope has created the context, or null if anybody else has.</summary>
+    public RunContext? Owner { get; }
 
     /// <summary>
-    /// The leadership of the thread that created the context. It is not the owner in a callback of a shared client that
+    /// The leadership of the thread that created the context. It is not the owner's in a callback of a shared client that
     /// another work has started.
     /// </summary>
     public Leadership? Creator { get; }
-
-    /// <summary>The run of a job in which the context was resolved, if any.</summary>
-    public TickAttempt? Attempt { get; }
-
-    /// <summary>That run, or the seed.</summary>
-    public IEffect? Effect => Owner is null ? null : (IEffect?)StepTransaction.Of(Owner.Token) ?? Attempt;
 
     /// <summary>Null unless a failed delegate has left the tracker dirty, and no later one has committed on a clean tracker.</summary>
     public Leftovers? Leftovers { get; set; }
@@ -96,13 +89,13 @@ internal sealed class ContextState
     public static ContextState? Find(DbContext? context) =>
         context is not null && States.TryGetValue(context, out ContextState? state) && state._lease == context.ContextId ? state : null;
 
-    public static ContextState Create(DbContext context, DbContextId lease, Leadership? owner)
+    /// <summary>Returns the run for which the context works now, if any.</summary>
+    public static RunContext? RunOf(DbContext? context) => RunContext.Of(Find(context)?.Owner);
+
+    public static ContextState Create(DbContext context, DbContextId lease, RunContext? owner)
     {
         ContextState state = new(lease, owner);
         States.AddOrUpdate(context, state);
-        if (owner is null) return state;
-        RetryCheck.OnCreated(context, lease, state.Attempt);
-        if (StepTransaction.Of(owner.Token) is { } step) NearbyContexts.Of(step).Add(context, lease);
         return state;
     }
 }

@@ -59,6 +59,9 @@ internal static class EntityFrameworkInternals
     /// </summary>
     public static void ReplaceConnection(IRelationalConnection of, DbConnection connection) => Connection!.SetValue(of, connection);
 
+    /// <summary>Call it in the context's constructor.</summary>
+    public static void ReplaceOptions(DbContext of, DbContextOptions options) => Options!.SetValue(of, options);
+
     /// <summary>
     /// Returns a context's connection, or null if it has none. The public way would create one, also for a context that has been disposed
     /// of.
@@ -124,7 +127,7 @@ internal static class EntityFrameworkInternals
         {
             DbContext context = (DbContext)base.Rent();
             // The caller starts the next lease.
-            ContextOwnership.TieToCaller(context, new DbContextId(context.ContextId.InstanceId, context.ContextId.Lease + 1));
+            ContextOwnership.OnCreated(context, new DbContextId(context.ContextId.InstanceId, context.ContextId.Lease + 1));
             return context;
         }
     }

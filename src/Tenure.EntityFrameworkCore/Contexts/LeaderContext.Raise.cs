@@ -10,12 +10,12 @@ internal sealed partial class LeaderContext
     /// <summary>A scope may belong to the caller's thread alone, and the raise for a synchronous method runs on another.</summary>
     private readonly bool _isInScope = IsInScope();
 
-    public VisitedDatabases Visited => fences.VisitedBy(leadership);
+    public VisitedDatabases Visited => fences.VisitedBy(run.Leadership);
 
     public bool NeedsRaise(DbConnection connection) =>
         (state.MayHaveChangedSchema || !Visited.Contains(connection))
         && !IsInFencedTransaction(connection)
-        && leadership.Left > TimeSpan.Zero;
+        && run.Leadership.Left > TimeSpan.Zero;
 
     public async Task RaiseAsync(DbConnection connection, CancellationToken cancellationToken)
     {

@@ -10,22 +10,22 @@ using Tenure.Startup;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>A context that writes for a leadership, during one operation.</summary>
-/// <param name="leadership">The leadership whose token the writes carry.</param>
+/// <param name="run">The run whose token the writes carry.</param>
 /// <param name="caller">The leadership of the calling code, if its election fences the context.</param>
 internal sealed partial class LeaderContext(
-    DbContext context, ContextState state, ContextFences fences, SqlFence fence, Leadership leadership, Leadership? caller)
+    DbContext context, ContextState state, ContextFences fences, SqlFence fence, RunContext run, Leadership? caller)
 {
     public ContextState State => state;
 
     public SqlFence Fence => fence;
 
-    public FencingToken Token => leadership.Token;
+    public FencingToken Token => run.Token;
 
     /// <summary>The run of a job that the context writes for, if any.</summary>
-    public TickAttempt? Attempt => state.Attempt ?? TickAttempt.Current;
+    public TickAttempt? Attempt => run.Effect as TickAttempt;
 
     /// <summary>The seed or the run of a job that the context writes for, if any.</summary>
-    public IEffect? Effect => (IEffect?)StepTransaction.Of(Token) ?? Attempt;
+    public IEffect? Effect => run.Effect;
 
     /// <summary>Whether the context's commands on this thread run in a transaction of <c>System.Transactions</c>.</summary>
     public bool IsEnlisted => context.GetService<IDbContextTransactionManager>() is ITransactionEnlistmentManager manager
@@ -40,7 +40,7 @@ internal sealed partial class LeaderContext(
     {
         string name = context.GetType().DisplayName();
         LeaderContext? leader = ContextFences.Of(context)?.Find(context);
-        if (AtomicTransaction.Of(leader?.Effect ?? ContextState.Find(context)?.Effect) is { IsOpen: true } atomic)
+        if (AtomicTransaction.Of(ContextState.RunOf(context)?.Effect) is { IsOpen: true } atomic)
             throw atomic.Refuse($"call {method}");
         return leader ?? throw new InvalidOperationException(
             $"{name} is not fenced here. Call {method} in a job or a work of AddTenure<{name}>, or of an election with "
@@ -51,23 +51,15 @@ internal sealed partial class LeaderContext(
     public void ThrowIfCannotWrite()
     {
         // A partition's requests share a token with each call of its work, so the database cannot refuse a call that has ended.
-        bool sharesToken = ReferenceEquals(caller?.Token, leadership.Token);
-        if (leadership.Remaining <= TimeSpan.Zero || (sharesToken && caller!.Remaining <= TimeSpan.Zero))
-        {
-            ReportLeftover();
-            throw FenceRefusedException.By(
-                "sql",
-                FenceProblem.LeaseEnded,
-                leadership.Token,
-                new FenceStatus(leadership.Token.Scope, null),
-                $"{Name} cannot write: it belongs to the leadership {leadership.Token}, which is over. "
-                + "Stop writing when the work's cancellation token is cancelled, and resolve a new context for each leadership.");
-        }
+        bool sharesToken = ReferenceEquals(caller?.Token, run.Token);
+        RunContext writer = sharesToken && caller!.Remaining <= TimeSpan.Zero ? RunContext.Current! : run;
+        if (writer.Leadership.Remaining <= TimeSpan.Zero) ReportLeftover();
+        writer.ThrowIfOver($"{Name} cannot write");
 
         if (caller is not null && !sharesToken && caller != state.Creator)
         {
             throw Refuse(
-                $"{Name} was resolved in the leadership {leadership.Token}, and cannot write for {caller.Token}. "
+                $"{Name} was resolved in the leadership {run.Token}, and cannot write for {caller.Token}. "
                 + "Resolve a context in each leader work. In a callback, create it with the work's IDbContextFactory or scope factory.");
         }
 
@@ -94,7 +86,7 @@ internal sealed partial class LeaderContext(
     public async Task<DbTransaction> BeginAsync(
         DbConnection connection, IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken)
     {
-        using IDisposable entry = leadership.Enter();
+        using IDisposable entry = RunFlow.Enter(run);
         OnMarking();
         try
         {
@@ -108,7 +100,7 @@ internal sealed partial class LeaderContext(
 
     public async Task CheckAsync(IDbContextTransaction transaction, CancellationToken cancellationToken)
     {
-        using IDisposable entry = leadership.Enter();
+        using IDisposable entry = RunFlow.Enter(run);
         OnMarking();
         await fence.CheckAndWatchAsync(transaction.GetDbTransaction(), Token, IsHeld, cancellationToken);
     }
@@ -197,7 +189,7 @@ internal sealed partial class LeaderContext(
     /// Whether the context still belongs to this leadership. After a lost transaction, the fence checks each reopening. That must end
     /// when a pool hands the context on.
     /// </summary>
-    private bool IsHeld() => ContextState.Find(context)?.Owner == leadership;
+    private bool IsHeld() => ContextState.Find(context) == state && RunContext.Of(state.Owner) == run;
 
     private InvalidOperationException TransactionEnded() => Refuse(
         $"{Name} cannot write: its transaction has ended, or its connection was lost. "

@@ -8,7 +8,7 @@ internal static class OwnScope
     /// <summary>Resolves on the caller's thread, because Autofac holds a lock there while it creates a singleton.</summary>
     public static T Read<T>(IServiceProvider host, Func<IServiceProvider, T> read)
     {
-        using IDisposable outside = Leadership.Leave();
+        using IDisposable outside = RunFlow.Leave();
         AsyncServiceScope scope = host.CreateAsyncScope();
         try
         {

@@ -27,7 +27,7 @@ internal sealed class RetryCheck(DbContext context, ContextState state, TickAtte
     public Exception? Failure { get; private set; }
 
     /// <summary>Call it when a work gets a context, which tracks nothing yet.</summary>
-    public static void OnCreated(DbContext other, DbContextId lease, TickAttempt? run)
+    public static void OnCreated(DbContext other, DbContextId lease, IEffect? run)
     {
         Ambient.Value?._nearby.Add(other, lease);
         if (run is not null) NearbyContexts.Of(run).Add(other, lease);

@@ -15,7 +15,7 @@ internal sealed class WolverineOutbox
 
     public static void OnResolved(Type service)
     {
-        if (TickAttempt.Current is { } run && Owns(service)) run.Features.Get<WolverineOutbox>();
+        if (RunContext.Current?.Effect is { } run && Owns(service)) run.Features.Get<WolverineOutbox>();
     }
 
     public static bool IsUsedBy(TickAttempt? run) => run?.Features.Find<WolverineOutbox>() is not null;

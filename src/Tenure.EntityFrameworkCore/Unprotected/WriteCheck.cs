@@ -17,15 +17,12 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     {
         if (eventData.Context is not { } context) return null;
         ContextState? state = ContextState.Find(context);
-        if (state?.Participant is not null) return ForAtomicRun(command, eventData, state);
-        if ((state?.Owner ?? Leadership.Current)?.Token is not { } token) return null;
+        if (state?.Participant is not null) return ForAtomicRun(command, eventData, state.Participant);
+        if (RunContext.Of(state?.Owner) is not { Token: var token, Effect: var effect }) return null;
         if (eventData.CommandSource is CommandSource.SaveChanges) UnsavedChanges.OnSaving(context);
-        if (UnprotectedWrites.AreIntended || state?.IsUnfenced == true) return null;
-        TickAttempt? attempt = state?.Attempt ?? TickAttempt.Current;
+        if (RunFlow.IsExempt || state?.IsUnfenced == true) return null;
+        TickAttempt? attempt = effect as TickAttempt;
         RetryCheck.OnUsed(context, attempt);
-        StepTransaction? step = StepTransaction.Of(token);
-        if (step?.HasSucceeded == true) return null;
-        IEffect? effect = (IEffect?)step ?? attempt;
         if (leader is not null && effect is null) return null;
 
         CheckedTransaction? transaction = CheckedTransaction.Find(command.Connection!, command.Transaction);
@@ -65,9 +62,6 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         }
     }
 
-    /// <summary>Identifies the one warning about a context that is not fenced.</summary>
-    public static object SubjectOf(string context) => (typeof(DbContext), context);
-
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         CallerContext.Leave();
@@ -76,23 +70,23 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     }
 
     /// <summary>The context's connection checks all else. SQLite ignores the statements that protect a rebuilt table's children.</summary>
-    private static WriteCheck? ForAtomicRun(DbCommand command, CommandEventData eventData, ContextState state) =>
+    private static WriteCheck? ForAtomicRun(DbCommand command, CommandEventData eventData, Participant participant) =>
         eventData.CommandSource == CommandSource.Migrations && Writes.MayWrite(command, eventData)
-            ? throw AtomicTransaction.Of(state.Effect ?? TickAttempt.Current)!.Refuse("change the schema with a migration")
+            ? throw AtomicTransaction.Of(participant.Connection.Run!.Effect)!.Refuse("change the schema with a migration")
             : null;
 
     /// <summary>Warns once of a read that misses the writes of the work's transaction.</summary>
-    private static void WarnOfRead(FencingToken token, string work, string context)
-    {
-        if (WorkServices.Of(token) is { } host && host.Unprotected.IsFirst((typeof(UncommittedWrites), work, context)))
-            host.Logger.ReadMissesWrites(host.Election, work, context);
-    }
+    private static void WarnOfRead(FencingToken token, string work, string context) => WorkServices.Of(token)?.Unprotected.Warn(
+        (typeof(UncommittedWrites), work, context),
+        $"'{work}' reads with an instance of {context} outside its transaction, and so misses what it has written there. Let that "
+        + "context join with SetDbConnection and UseTransaction, or use AddAtomicJob, where all scopes join. If the query needs none "
+        + "of these writes, run it in ExecuteUnfencedAsync");
 
     private static bool SaysWrite(DbCommand command, CommandEventData eventData) => eventData.CommandSource is CommandSource.SaveChanges
         || StatementText.Writes(command.CommandText, Providers.Find(eventData.Context!)?.HasBackslashEscapes == true);
 
     private static void WarnOfUnfenced(string name, WorkServices host) => host.Unprotected.Warn(
-        SubjectOf(name),
+        (typeof(DbContext), name),
         $"its work writes with an instance of {name} that is not fenced, so a former leader's write can land. Get it from AddDbContext. "
         + "Tenure fences it if its connection string names the same server and database, with the same spelling. For another "
         + $"database, add FenceDbContext<{name}>() to the election. If the write needs no fence, use ExecuteUnfencedAsync");
@@ -116,16 +110,11 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
 
     private async Task<HashSet<string>> ReadWritingFunctionsAsync(DbContext context, CancellationToken cancellationToken)
     {
-        HashSet<string> names = new(StringComparer.OrdinalIgnoreCase);
-        if (Providers.Find(context) is not { WritingFunctions: { } text } provider) return names;
+        if (Providers.Find(context) is not { } provider) return [];
         bool needsOther = provider.CatalogTakesSnapshot && command.Transaction is not null;
         await using DbConnection? other = needsOther ? (command.Connection as ICloneable)?.Clone() as DbConnection : null;
         if (other is not null) await other.OpenAsync(cancellationToken);
-        await using DbCommand query = (other ?? command.Connection!).CreateCommand();
-        query.CommandText = text;
-        if (other is null) query.Transaction = command.Transaction;
-        await using DbDataReader rows = await query.ExecuteReaderAsync(cancellationToken);
-        while (await rows.ReadAsync(cancellationToken)) names.Add(rows.GetString(0));
-        return names;
+        return await StoredFunctions.ReadWritersAsync(
+            provider, other ?? command.Connection!, other is null ? command.Transaction : null, cancellationToken);
     }
 }

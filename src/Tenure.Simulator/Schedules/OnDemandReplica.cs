@@ -95,14 +95,14 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         if (!isTakeover) _turns--;
     }
 
-    private async Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken cancelled)
+    private async Task RunAsync(RunContext run, Tick tick, CancellationToken cancelled)
     {
         // Work that ignores its cancellation is given up, and loses its slot.
         if (_runs.Count(run => !run.IsCancellationRequested) >= Job.Slots) World.Report("run-limit", $"{Name} runs a job without a slot");
         _runs.Add(cancelled);
         try
         {
-            await (tick.Job == RecordScenario.Election ? WorkAsync(services, tick, leadership, cancelled) : RunOtherAsync(tick, cancelled));
+            await (tick.Job == RecordScenario.Election ? WorkAsync(run, tick, cancelled) : RunOtherAsync(tick, cancelled));
         }
         finally
         {

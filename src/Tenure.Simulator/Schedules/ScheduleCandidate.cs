@@ -142,8 +142,9 @@ internal abstract class ScheduleCandidate : ScheduleProcess, IWorkSite, IMultiEl
         Checker.Runs.ExpectCancellation(_run, Election.Options.DrainTimeout, "graceful-stop");
     }
 
-    protected async Task WorkAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken cancelled)
+    protected async Task WorkAsync(RunContext context, Tick tick, CancellationToken cancelled)
     {
+        Leadership leadership = context.Leadership;
         JobRun run = _run = new(Checker.Runs.Identify(tick, leadership.Token.Number), this, leadership, cancelled);
         _runBegan = Time.GetTimestamp();
         if (_stopped is not null) World.Reach("stop between a start and its run");

@@ -88,8 +88,7 @@ public sealed partial class Leadership : IAsyncDisposable
     /// <summary>Resigns, or cleans up after a loss.</summary>
     public ValueTask DisposeAsync()
     {
-        // This reaches only the caller. Tasks that it has started keep the leadership, so their late writes are refused.
-        if (_outer is not null && Current == this) Ambient.Value = _outer;
+        OnDisposing();
         return new(ResignAsync());
     }
 
@@ -173,4 +172,6 @@ public sealed partial class Leadership : IAsyncDisposable
 
     /// <summary>Completes when all callbacks have returned, and fails if one of them threw.</summary>
     internal Task DrainedAsync() => _callbacks;
+
+    partial void OnDisposing();
 }

@@ -47,6 +47,9 @@ public sealed record Tick
     /// </summary>
     public string Id => $"{Job}/{Format(Time)}";
 
+    /// <summary>The attempt that has passed this object to its job.</summary>
+    internal TickAttempt? Running { get; set; }
+
     /// <summary>
     /// Shows on the dashboard how far this run is, if the job has <see cref="ScheduleOptions.KeepOutput"/>. It only changes
     /// memory, so you can call it for each item and on any thread.

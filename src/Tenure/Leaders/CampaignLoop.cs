@@ -33,7 +33,7 @@ internal static class CampaignLoop
             try
             {
                 // No argument would pass through a decorator.
-                Leadership.DeclineCurrent();
+                RunFlow.Begin(run: null).IsHostCampaign = true;
                 return await candidate.CampaignAsync(stoppingToken);
             }
             finally

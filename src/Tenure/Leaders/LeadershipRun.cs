@@ -17,7 +17,7 @@ internal sealed class LeadershipRun(
     public async Task RunAsync()
     {
         // A log provider may read it to enrich the lines about the outcome.
-        Leadership.Current = leadership;
+        RunFlow.Begin(new RunContext(leadership), isExempt: true);
         using WorkRun run = new(_election, leadership, _policy, finishTime: null, stopping);
         _policy.Report(await run.RaiseAndExecuteAsync(hosted, (root, lost) => LeadAsync(run, root, lost)));
 

@@ -17,19 +17,11 @@ internal sealed class StepTransaction : IEffect
     {
         _step = step;
         _attempt = attempt;
-        Leadership leadership = attempt.Run.Leadership;
-        leadership.Token.Host(leadership).Features.GetOrAdd(this);
     }
 
     public Features Features { get; } = new();
 
     public Func<string?>? FindUnsaved { get; set; }
-
-    /// <summary>From then on, a singleton's loop or context that has inherited the step's leadership is ordinary code.</summary>
-    public bool HasSucceeded { get; set; }
-
-    /// <summary>Returns null unless the token is that of a seed.</summary>
-    public static StepTransaction? Of(FencingToken token) => token.Hosted?.Features.Find<StepTransaction>();
 
     public static Task<bool> IsDoneAsync(FenceRow row, string version, CancellationToken cancellationToken) =>
         new PositionRows(row).HasCommittedAsync(KindOf(version), Done, cancellationToken);
@@ -52,7 +44,7 @@ internal sealed class StepTransaction : IEffect
 
     public void OnWriteBeside(string writer)
     {
-        if (UnprotectedWrites.AreIntended || AtomicTransaction.Of(this) is not { HasCommitted: false }) return;
+        if (RunFlow.IsExempt || AtomicTransaction.Of(this) is not { HasCommitted: false }) return;
         _attempt.Hosted.WorkServices.Unprotected.Warn(
             (_step, writer),
             $"its startup step '{_step.Name}' has a second transaction, with {writer}, which the step's failure does not roll back. "

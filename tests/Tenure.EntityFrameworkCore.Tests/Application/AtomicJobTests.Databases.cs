@@ -196,7 +196,7 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         await Should.ThrowAsync<Exception>(host.RunAsync(async job =>
         {
             await job.Shop.AddOrderAsync("before");
-            await AtomicTransaction.Of(Jobs.TickAttempt.Current)!.Connection.CloseAsync();
+            await AtomicTransaction.Of(RunContext.Current!.Effect)!.Connection.CloseAsync();
             await job.Shop.Database.GetDbConnection().ExecuteAsync(Insert, new { text = "after" });
         }));
 

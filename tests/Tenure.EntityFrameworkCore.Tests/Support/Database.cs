@@ -1,3 +1,5 @@
+using System.Data.Common;
+
 namespace Tenure.EntityFrameworkCore.Tests;
 
 /// <summary>A database with the table of <see cref="Shop"/>, for all tests of a class. The first test starts it.</summary>
@@ -26,6 +28,13 @@ public abstract class Database : IAsyncLifetime
         DbContextOptionsBuilder<Shop> options = new();
         Configure(options);
         return new Shop(options.Options);
+    }
+
+    /// <summary>Returns a closed connection of the driver.</summary>
+    public DbConnection Connect()
+    {
+        using Shop shop = Open();
+        return ContextDataSource.Copy(shop.Database.GetDbConnection());
     }
 
     /// <summary>Leaves one order, whose text is "seed".</summary>

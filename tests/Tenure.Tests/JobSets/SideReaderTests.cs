@@ -16,7 +16,7 @@ public sealed class SideReaderTests : IDisposable
     public SideReaderTests()
     {
         ScheduleOptions options = new() { Expression = "@hourly" };
-        JobDefinition definition = new("job", options, options.ToPlan(new()), (_, _, _, _) => Task.CompletedTask);
+        JobDefinition definition = new("job", options, options.ToPlan(new()), (_, _, _) => Task.CompletedTask);
         JobDispatcher dispatcher = new(_store.Open("shop"), site: null!, new JobSetOptions(), TimeProvider.System);
         TrackedJob job = new(definition, new Moment(TimeProvider.System));
         _record = new ScheduleDocument(_store.Open("job"));

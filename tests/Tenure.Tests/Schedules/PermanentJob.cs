@@ -22,7 +22,7 @@ internal sealed class PermanentJob(
 
         Task<Leadership> CampaignAsync() => election.CampaignAsync(stoppingToken).AsTask();
 
-        Task LeadAsync(Leadership leadership) => new JobLeader(election, _job.Runner, (none, tick, _, lost) => work(none, tick, lost))
+        Task LeadAsync(Leadership leadership) => new JobLeader(election, _job.Runner, (_, tick, lost) => work(null!, tick, lost))
             .RunTicksAsync(services: null, leadership, stoppingToken);
     }
 }

@@ -20,7 +20,12 @@ const runNow = job => onJob(job, "run", "Run now", job.isRetrying
 const cancelRun = job => onJob(job, "cancel", "Cancel run",
   "The run in progress, or else the retry or past tick that waits, is cancelled. No further attempt follows, "
   + "and it is not added to the failed ticks.");
-const runAgain = (job, tick, label) => onJob(job, "run-again", label, `The tick of ${moment(tick)} runs with its own time.`, { tick });
+// The error may say that a part of the failed run's effect has stayed.
+function runAgain(job, tick, label, runs = [job.last]) {
+  const error = runs.find(run => run?.tick === tick)?.error;
+  const text = `The tick of ${moment(tick)} runs with its own time.${error ? ` Its last run has failed: ${error}` : ""}`;
+  return onJob(job, "run-again", label, text, { tick });
+}
 
 const runPastTick = (job, tick) => ({
   ...onJob(job, "run-again", "Run a past tick",

@@ -180,9 +180,9 @@ function showJobDetails(chosen, { value: details, error }) {
   if (!details) return;
   putActions(byId("job-actions"), jobActions(details));
   showFacts(details);
-  showFailedTicks(details);
-  showSkips(details);
   const runs = details.runs.map(run => asKnown(details.job, run));
+  showFailedTicks(details.job, runs);
+  showSkips(details);
   showOutputs(details.job, runs);
   showRuns(details.job, runs);
 }
@@ -212,11 +212,11 @@ function showFacts({ job, lastSuccess, skipped, pendingReruns }) {
     (node, { text, kind }) => putMarked(node, [text, kind ?? ""]));
 }
 
-function showFailedTicks({ job }) {
+function showFailedTicks(job, runs) {
   byId("job-failures").hidden = job.failedTicks.length === 0;
   fill(byId("failure-rows"), job.failedTicks, tick => tick, ["", "actions"], (cells, tick) => {
     putMoment(cells[0], tick);
-    putActions(cells[1], [runAgain(job, tick, "Run again")], moment(tick));
+    putActions(cells[1], [runAgain(job, tick, "Run again", runs)], moment(tick));
   });
 }
 
@@ -254,6 +254,6 @@ function showRuns(job, runs) {
     put(cells[4], triggerOf(run));
     putMarked(cells[5], resultOf(run));
     const isUnfinished = newestOfTick.get(run.tick) === run && ["Failed", "Interrupted"].includes(run.result);
-    putActions(cells[6], [isUnfinished && runAgain(job, run.tick, "Run again")], moment(run.tick));
+    putActions(cells[6], [isUnfinished && runAgain(job, run.tick, "Run again", runs)], moment(run.tick));
   });
 }

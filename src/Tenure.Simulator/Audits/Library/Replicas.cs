@@ -23,7 +23,7 @@ internal sealed class SetReplica(Shop shop, Release release, string name) : Repl
     private JobDefinition Define(string job, JobPolicy policy, string expression)
     {
         ScheduleOptions options = policy.ToOptions(expression, Release.FormerNameOf(job));
-        return new(Release.NameOf(job), options, options.ToPlan(Election.Options), (_, tick, _, lost) =>
+        return new(Release.NameOf(job), options, options.ToPlan(Election.Options), (_, tick, lost) =>
             WorkAsync(Shop.Jobs[tick.ScheduleName is { } tenant ? AuditScenario.JobOf(tenant) : job], tick, lost));
     }
 }
@@ -44,7 +44,7 @@ internal sealed class SingleReplica(Shop shop, Release release, string name)
             while (true)
             {
                 await using Leadership leadership = await Election.CampaignAsync(stopping);
-                JobLeader leader = new(Election, job.Runner, (_, tick, _, lost) => WorkAsync(facts, tick, lost));
+                JobLeader leader = new(Election, job.Runner, (_, tick, lost) => WorkAsync(facts, tick, lost));
                 await leader.RunAsync(site: this, leadership, stopping);
             }
         }

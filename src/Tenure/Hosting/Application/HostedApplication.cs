@@ -59,7 +59,9 @@ internal sealed class HostedApplication : IApplication
         HostedApplication created = new(services, name, addElection);
         services.AddSingleton(created);
         services.TryAddTransient(LeaderElectionBuilderExtensions.ResolveSqlFence);
-        services.TryAddTransient(CreateConnection);
+        services.TryAddTransient(ConnectionFactory(services));
+        ContainerConnections.Decorate(services);
+        DriverCheck.Start();
         return created;
     }
 
@@ -125,11 +127,26 @@ internal sealed class HostedApplication : IApplication
 
     IServiceBinding? IApplication.Extend(IServiceBinding? contexts) => HasDatabase ? new ConnectionBinding(contexts) : contexts;
 
-    /// <summary>The container's connection, unless the host has registered its own.</summary>
+    /// <summary>
+    /// Creates the container's connection, unless the host has registered its own. A driver's module that comes later finds that
+    /// taken, and adds only its own class. So this forwards to that class, which may be scoped.
+    /// </summary>
+    private static Func<IServiceProvider, DbConnection> ConnectionFactory(IServiceCollection services)
+    {
+        Type? earlier = FindDriver();
+        Lazy<Type?> later = new(() => earlier is null ? FindDriver() : null);
+        return scope => later.Value is { } driver ? (DbConnection)scope.GetRequiredService(driver) : CreateConnection(scope);
+
+        Type? FindDriver() => services.Any(service => !service.IsKeyedService && service.ServiceType == typeof(DbDataSource))
+            ? services.FirstOrDefault(service => service is { IsKeyedService: false, Lifetime: ServiceLifetime.Scoped }
+                && service.ServiceType.IsSubclassOf(typeof(DbConnection)))?.ServiceType
+            : null;
+    }
+
     private static DbConnection CreateConnection(IServiceProvider scope)
     {
         HostedApplication[] all = [.. scope.GetServices<HostedApplication>()];
-        string? election = Leadership.Current is { } work ? WorkServices.Of(work.Token)?.Election : null;
+        string? election = RunContext.Current?.Services?.Election;
         HostedApplication? application = all is [var only] ? only : all.FirstOrDefault(each => each._elections.ContainsKey(election ?? ""));
         return scope.GetService<DbDataSource>()?.CreateConnection() ?? application?.Database.CreateConnection(scope)
             ?? throw new InvalidOperationException("AddTenure has several names here, so register the DbConnection of requests yourself.");
@@ -165,7 +182,7 @@ internal sealed class HostedApplication : IApplication
         // The application's filters follow, and may need a context too.
         election.AddRunFilter((run, next) =>
         {
-            if (run.Tenant is { } tenant) Tenants?.EnterRun(run.Services, tenant);
+            if (run.Tenant is { } tenant) Tenants?.EnterRun(run.Scope, tenant);
             return next(run);
         });
         foreach (Action<LeaderElectionBuilder> setup in _setups) setup(election);

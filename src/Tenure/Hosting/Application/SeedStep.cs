@@ -38,11 +38,12 @@ internal sealed class SeedStep(
         // As for a job of a set, the owner's fence adds a row for this election, and its guards accept the token.
         attempt.Run.Leadership.Admit(new TokenOrigin(Owner));
         StepTransaction transaction = new(this, attempt);
-        WorkOutcome outcome = await attempt.Run.ExecuteAsync(
-            attempt.Hosted.WorkServices,
-            (scope, lost) => application.Database.RunAtomicAsync(
-                scope, tick: null, transaction, () => seed(scope.ServiceProvider, lost), lost));
-        transaction.HasSucceeded = outcome is WorkOutcome.Returned;
+        WorkOutcome outcome = await attempt.Run.ExecuteAsync(attempt.Hosted.WorkServices, (scope, lost) =>
+        {
+            scope.Context.Begin(transaction);
+            return application.Database.RunAtomicAsync(scope, tick: null, transaction, () => seed(scope.ServiceProvider, lost), lost);
+        });
+        attempt.Run.Context?.End(hasSucceeded: outcome is WorkOutcome.Returned);
         return outcome;
     }
 }

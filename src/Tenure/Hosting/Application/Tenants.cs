@@ -10,13 +10,12 @@ internal sealed record Tenants(
     Func<IServiceProvider, string?> Problem)
 {
     /// <summary>Enters a tenant in the scope of its run, and in each scope that the work will create.</summary>
-    public void EnterRun(IServiceProvider services, string tenant)
+    public void EnterRun(WorkScope scope, string tenant)
     {
         if (Enter is null) return;
         // Later calls get the flow of the first. They must not replace an AsyncLocal of their caller, who may have switched the tenant.
         ExecutionContext flow = ExecutionContext.Capture()!;
-        Enter(services, tenant);
-        ((WorkScope)AutofacProvider.Unwrap(services)).PrepareNested =
-            nested => ExecutionContext.Run(flow, _ => Enter(nested, tenant), state: null);
+        Enter(scope.ServiceProvider, tenant);
+        scope.PrepareNested = nested => ExecutionContext.Run(flow, _ => Enter(nested, tenant), state: null);
     }
 }

@@ -81,12 +81,11 @@ public sealed partial class TenureBuilder
         ArgumentNullException.ThrowIfNull(run);
         return new(name, schedule, configure, RunAsync) { Problem = WorkActivator.Check<T>, IsAtomic = isAtomic };
 
-        Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+        Task RunAsync(RunContext context, Tick tick, CancellationToken lost)
         {
-            WorkScope scope = (WorkScope)AutofacProvider.Unwrap(services);
-            return isAtomic ? Application.Database.RunAtomicAsync(scope, tick, step: null, CallAsync, lost) : CallAsync();
+            return isAtomic ? Application.Database.RunAtomicAsync(context.Scope!, tick, step: null, CallAsync, lost) : CallAsync();
 
-            Task CallAsync() => run(WorkActivator.Get<T>(services), tick, lost);
+            Task CallAsync() => run(WorkActivator.Get<T>(context.Scope!), tick, lost);
         }
     }
 

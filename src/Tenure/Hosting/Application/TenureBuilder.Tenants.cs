@@ -148,11 +148,10 @@ public sealed partial class TenureBuilder
         RequireTenants(job.Name);
         return job with { Source = ListTenantsAsync, Work = RunAsync };
 
-        Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+        Task RunAsync(RunContext run, Tick tick, CancellationToken lost)
         {
-            WorkScope scope = (WorkScope)AutofacProvider.Unwrap(services);
-            if (Application.Tenants!.Enter is not null) scope.Own(new TenantPools(Application.Database, scope));
-            return job.Work(services, tick, leadership, lost);
+            if (Application.Tenants!.Enter is not null) run.Scope!.Own(new TenantPools(Application.Database, run.Scope));
+            return job.Work(run, tick, lost);
         }
     }
 }

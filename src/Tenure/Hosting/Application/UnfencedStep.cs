@@ -54,7 +54,7 @@ internal class UnfencedStep(
     /// </summary>
     private async Task RunAsWithoutTenureAsync(IServiceProvider host, CancellationToken lost)
     {
-        using IDisposable outside = Leadership.Leave();
+        using IDisposable outside = RunFlow.Leave();
         await using AsyncServiceScope scope = host.CreateAsyncScope();
         await CaughtErrors.RunAsync(
             async () =>

@@ -43,7 +43,6 @@ public static partial class LeaderElectionBuilderExtensions
         builder.Services.AddKeyedSingleton(name, (_, _) => fence.Value);
         builder.Services.AddSingleton(_ => fence.Value.Dumps);
         builder.Services.TryAddTransient(ResolveSqlFence);
-        builder.Registration.HasConnectionFence = true;
         if (options?.PerTenant == true) return builder.WithFence(_ => fence.Value.WithoutDatabase());
         return builder.WithFence(services => fence.Value.Over(dataSource(services) ?? throw new InvalidOperationException(
             $"Election '{name}': the function given to {nameof(WithSqlFence)} returned null.")));
@@ -52,7 +51,7 @@ public static partial class LeaderElectionBuilderExtensions
     internal static SqlFence ResolveSqlFence(IServiceProvider services)
     {
         // A singleton is created outside the leadership of the work that needs it.
-        if ((Leadership.Current ?? Leadership.Replaced)?.Token is { } token)
+        if ((RunContext.Current ?? RunFlow.Replaced)?.Token is { } token)
         {
             return SqlFence.FindFor(token, services.GetKeyedService<SqlFence>) ?? throw new InvalidOperationException(
                 $"Election '{token.Registration}' has no {nameof(SqlFence)}, and that of another election would refuse its "

@@ -33,7 +33,9 @@ public sealed class RunFilterContext
     /// </summary>
     public bool IsLastAttempt => Attempt?.Run.IsLastAttempt == true;
 
-    private TickAttempt? Attempt => _call.Subject as TickAttempt;
+    internal WorkScope Scope => _call.Scope;
+
+    private TickAttempt? Attempt => Scope.Context.Effect as TickAttempt;
 
     /// <summary>
     /// Gives the job's tick no further attempt if this run fails. The tick is then listed as failed, and can be run again. This

@@ -129,7 +129,7 @@ public sealed class WorkTester
         await using TestLeadership leader = await TestLeadership.BeginAsync(job.Hosted, own.Job, IsFormerLeader);
         using TickRun run = new(job.Hosted.Election, leader.Leadership, CancellationToken.None) { IsRetried = _ => hasAttemptLeft };
         await using CancellationTokenRegistration cancelled = cancellationToken.Register(() => run.Abort("a cancellation"));
-        TickResult result = await run.ExecuteAsync((work, _) => work.ExecuteAsync(job.Hosted.WorkServices, RunAsync), own, timeout: null);
+        TickResult result = await run.ExecuteAsync((_, _) => run.Work.ExecuteAsync(job.Hosted.WorkServices, RunAsync), own, timeout: null);
         await run.FindHungAsync();
 
         WouldRetry = result.Status != RunStatus.Succeeded && run.IsRetriedAfter(result.Status);
@@ -145,7 +145,7 @@ public sealed class WorkTester
         Task RunAsync(WorkScope scope, CancellationToken lost)
         {
             leader.OnStarting();
-            return TickAttempt.RunAsync(job.Declared.Work, scope, own, lost);
+            return TickAttempt.RunAsync(job.Declared.Work, run, scope, own, lost);
         }
     }
 

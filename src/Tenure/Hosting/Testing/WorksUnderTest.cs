@@ -38,7 +38,7 @@ internal sealed class WorksUnderTest(HostedElection hosted, TestLeadership leade
 
     private async Task RunInScopeAsync()
     {
-        await using WorkScope root = hosted.WorkServices.CreateScope(leader.Leadership);
+        await using WorkScope root = hosted.WorkServices.CreateScope(new RunContext(leader.Leadership));
         await Task.WhenAll(works.Select(work => RunOneAsync(root, work)));
     }
 

@@ -12,9 +12,7 @@ namespace Tenure.Jobs;
 /// <param name="election">The job's candidate.</param>
 /// <param name="runner">Decides which ticks run.</param>
 /// <param name="work">Runs one tick. Where there are no scopes, it must not use the services.</param>
-internal sealed class JobLeader(
-    LeaderElection election, ScheduleRunner runner, Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> work)
-    : IEndPolicy
+internal sealed class JobLeader(LeaderElection election, ScheduleRunner runner, JobWork work) : IEndPolicy
 {
     private LeaderPolicy? _policy;
     private Task? _former;
@@ -34,7 +32,7 @@ internal sealed class JobLeader(
         if (!isAdmitted) return new WorkOutcome.Cancelled(Thrown: null);
 
         // A log provider may read it to enrich the lines about the outcome.
-        Leadership.Current = leadership;
+        RunFlow.Begin(new RunContext(leadership), isExempt: true);
         _policy = new LeaderPolicy(election, leadership, site.Logger, stopping) { Drains = true, SharedFailures = SharedFailures };
         using WorkRun run = new(election, leadership, _policy, finishTime: null, stopping) { EndPolicy = this };
         WorkOutcome outcome = await run.RaiseAndExecuteAsync(site, (scope, stop) => RunTicksAsync(scope, leadership, stop));
@@ -51,12 +49,14 @@ internal sealed class JobLeader(
     /// <param name="stopping">No tick starts after this.</param>
     public async Task RunTicksAsync(WorkScope? services, Leadership leadership, CancellationToken stopping)
     {
+        // The result of a tick must be stored also after the lease has ended.
+        RunFlow.Exempt();
         await (_former ?? WaitForFormerAsync(leadership, stopping));
         await runner.RunAsync(leadership, RunTickAsync, stopping);
 
-        Task<WorkOutcome> RunTickAsync(WorkRun run, Tick tick) => services is null
-            ? run.ExecuteAsync(lost => work(null!, tick, leadership, lost))
-            : run.ExecuteAsync(services, (scope, lost) => TickAttempt.RunAsync(work, scope, tick, lost));
+        Task<WorkOutcome> RunTickAsync(TickRun run, Tick tick) => services is null
+            ? run.Work.ExecuteAsync(lost => work(run.Work.Context!, tick, lost))
+            : run.Work.ExecuteAsync(services, (scope, lost) => TickAttempt.RunAsync(work, run, scope, tick, lost));
     }
 
     Task IEndPolicy.OnEndedAsync(WorkOutcome outcome)

@@ -3,7 +3,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>A failure of a run whose message contains no data of the application, such as a command's exit code.</summary>
-internal sealed class RunFailedException(string message, bool isInterruption = false) : Exception(message)
+internal sealed class RunFailedException(string message, bool isInterruption = false) : InvalidOperationException(message)
 {
     /// <summary>Whether the run was ended from outside. A command's guard does that before the leadership is lost.</summary>
     public bool IsInterruption => isInterruption;

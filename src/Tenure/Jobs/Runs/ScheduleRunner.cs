@@ -4,7 +4,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>Passes the code of one tick to its run.</summary>
-internal delegate Task<WorkOutcome> TickWork(WorkRun run, Tick tick);
+internal delegate Task<WorkOutcome> TickWork(TickRun run, Tick tick);
 
 /// <summary>
 /// Runs a job's ticks while its candidate leads. It carries out the steps of the pure <see cref="JobScheduler"/>, and is

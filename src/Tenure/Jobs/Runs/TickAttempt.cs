@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
@@ -10,13 +9,9 @@ namespace Tenure.Jobs;
 /// </summary>
 internal sealed class TickAttempt : IEffect
 {
-    /// <summary>A field of the tick would not do, because <c>with</c> copies it.</summary>
-    private static readonly ConditionalWeakTable<Tick, TickAttempt> OfTicks = [];
-
     private readonly Lock _gate = new();
     private readonly Tick _tick;
     private readonly TickRun _run;
-    private readonly FencingToken _token;
     private readonly UnprotectedWrites _unprotected;
     private readonly CancellationToken _lost;
     private readonly List<Commit> _outstanding = [];
@@ -31,14 +26,9 @@ internal sealed class TickAttempt : IEffect
     {
         _tick = tick;
         _run = run;
-        _token = scope.Leadership.Token;
         _unprotected = scope.Services.Unprotected;
         _lost = lost;
     }
-
-    /// <summary>The run whose work calls. A singleton's constructor is outside the leadership, and so in no run.</summary>
-    public static TickAttempt? Current =>
-        WorkScope.CurrentCall is TickAttempt attempt && attempt._token == Leadership.Current?.Token ? attempt : null;
 
     public Tick Tick => _tick;
 
@@ -54,19 +44,18 @@ internal sealed class TickAttempt : IEffect
         : _tick.Job;
 
     /// <summary>Runs the work and its filters, within a <see cref="TickRun"/>.</summary>
-    public static async Task RunAsync(
-        Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> work, WorkScope scope, Tick tick, CancellationToken lost)
+    public static async Task RunAsync(JobWork work, TickRun run, WorkScope scope, Tick tick, CancellationToken lost)
     {
-        TickAttempt attempt = new(tick, TickRun.OfCaller!, scope, lost);
+        TickAttempt attempt = new(tick, run, scope, lost);
         attempt.Run.Output?.ListenTo(scope.Services.Loggers);
-        OfTicks.AddOrUpdate(tick, attempt);
-        scope.BeginCall(attempt);
+        tick.Running = attempt;
+        scope.Context.Begin(attempt);
         if (scope.Services.Filters.Count == 0) await WorkAsync();
-        else await new FilteredCall(scope, attempt, WorkInFiltersAsync, lost).RunAsync();
+        else await new FilteredCall(scope, subject: null, WorkInFiltersAsync, lost).RunAsync();
         attempt.WarnOfMissingCommit();
         attempt.WarnOfUnsavedChanges();
 
-        Task WorkAsync() => work(scope.ServiceProvider, tick, scope.Leadership, lost);
+        Task WorkAsync() => work(scope.Context, tick, lost);
 
         // A filter must also see an exception if the work returns, but has not succeeded.
         async Task WorkInFiltersAsync()
@@ -80,15 +69,12 @@ internal sealed class TickAttempt : IEffect
         new($"The run of the tick {tick} has not succeeded, because it has returned after its cancellation or the end of its lease.");
 
     /// <summary>Finds the run on any thread. In the run's own flow, a copy of its tick is enough.</summary>
-    public static TickAttempt? Of(Tick tick)
-    {
-        if (OfTicks.TryGetValue(tick, out TickAttempt? attempt)) return attempt;
-        return Current?._tick.Id == tick.Id ? Current : null;
-    }
+    public static TickAttempt? Of(Tick tick) =>
+        tick.Running ?? (RunContext.Current?.Effect is TickAttempt current && current._tick.Id == tick.Id ? current : null);
 
     public void OnWriteBeside(string writer)
     {
-        if (UnprotectedWrites.AreIntended) return;
+        if (RunFlow.IsExempt) return;
         lock (_gate)
         {
             if (_hasClaimed) WarnOfWriteBeside(writer);

@@ -11,8 +11,6 @@ internal sealed class TickRun : IEndPolicy, IDisposable
     /// <summary>Even with a shorter drain timeout, cancelled work gets this time before it is given up.</summary>
     private static readonly TimeSpan MinDrainTime = TimeSpan.FromSeconds(1);
 
-    private static readonly AsyncLocal<TickRun?> Current = new();
-
     /// <summary>Completes when the work is aborted or has ended. What remains of the run has a time limit from then on.</summary>
     private readonly TaskCompletionSource _ending = new();
 
@@ -42,8 +40,7 @@ internal sealed class TickRun : IEndPolicy, IDisposable
         _run = new WorkRun(election, leadership, policy: null, finishTime: election.Options.DrainTimeout, stop) { EndPolicy = this };
     }
 
-    /// <summary>The run whose work calls.</summary>
-    public static TickRun? OfCaller => Current.Value;
+    public WorkRun Work => _run;
 
     /// <summary>Whether the run can no longer succeed. It is true before the work sees its cancellation.</summary>
     /// <remarks>After a success, the token is cancelled only for the disposal, which may still commit.</remarks>
@@ -148,12 +145,13 @@ internal sealed class TickRun : IEndPolicy, IDisposable
 
     private async Task<TickResult> WorkAsync(TickWork work, Tick tick)
     {
-        Current.Value = this;
         if (!IsCommand) _leadership.LostRead = OnLostRead;
-        WorkOutcome outcome = await work(_run, tick);
+        WorkOutcome outcome = await work(this, tick);
         if (_result is not { } result) return Decide(outcome, IsInterrupted, AbortReason);
         bool hasDisposalFailed = result.Status == RunStatus.Succeeded && outcome is not WorkOutcome.Returned;
-        return hasDisposalFailed ? Decide(outcome, IsLost, abortReason: null) : result;
+        if (hasDisposalFailed) result = Decide(outcome, IsLost, abortReason: null);
+        _run.Context?.End(hasSucceeded: result.Status == RunStatus.Succeeded && !_isOver);
+        return result;
     }
 
     private TickResult Decide(WorkOutcome outcome, bool isInterrupted, string? abortReason)
@@ -174,7 +172,7 @@ internal sealed class TickRun : IEndPolicy, IDisposable
     /// <summary>Notes that this run has read <see cref="Leadership.Lost"/>. Reads outside its flow do not count.</summary>
     private void OnLostRead()
     {
-        if (Current.Value == this) _watchesLoss = true;
+        if (RunContext.Current?.Caller == _run) _watchesLoss = true;
     }
 }
 

@@ -8,7 +8,7 @@ namespace Tenure.Jobs;
 /// <param name="Plan">The plan of the options; null if this replica does not run the job.</param>
 /// <param name="Work">Runs one tick.</param>
 internal sealed record JobDefinition(
-    string Name, ScheduleOptions Options, SchedulePlan? Plan, Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> Work)
+    string Name, ScheduleOptions Options, SchedulePlan? Plan, JobWork Work)
 {
     public const int MaxNameLength = 200;
     public const int MaxTenantLength = 128;

@@ -98,6 +98,7 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
         try
         {
             own = await connection.PrepareAsync(_driver, isInScope, closes ? connection.CloseAsync : null, cancellationToken);
+            if (atomic is not null) RunFlow.Exempt();
             // The commit has to precede the close.
             T result = await execute(closes && own is null
                 ? behavior | CommandBehavior.CloseConnection

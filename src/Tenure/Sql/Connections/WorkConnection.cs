@@ -10,19 +10,26 @@ namespace Tenure;
 /// What a work of <c>AddTenure</c> gets in place of the container's connection, and what the contexts of an atomic run have. In
 /// such a run, it stands for the run's transaction. Elsewhere each of its transactions is fenced, and so is each single command.
 /// </summary>
-internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbConnection
+/// <param name="driver">The application's own connection.</param>
+/// <param name="owner">The run whose scope has created it, if any. Without a run, a command goes to the driver as it is.</param>
+internal sealed class WorkConnection(DbConnection driver, RunContext? owner) : DbConnection
 {
     private WorkTransaction? _transaction;
-    private bool? _canJoin;
+    private (AtomicTransaction With, bool CanJoin)? _compared;
 
     /// <summary>The application's own connection. It stays closed while this one stands for an atomic transaction.</summary>
     public DbConnection Driver => driver;
 
     /// <summary>The atomic transaction that this connection stands for, if any.</summary>
-    public AtomicTransaction? Atomic =>
-        AtomicTransaction.Of(EffectOf(scope)) is { IsOpen: true } atomic && (_canJoin ??= atomic.CanJoin(driver, driver.ConnectionString))
-            ? atomic
-            : null;
+    public AtomicTransaction? Atomic
+    {
+        get
+        {
+            if (AtomicTransaction.Of(Run?.Effect) is not { IsOpen: true } atomic) return null;
+            if (_compared?.With != atomic) _compared = (atomic, atomic.CanJoin(driver, driver.ConnectionString));
+            return _compared.Value.CanJoin ? atomic : null;
+        }
+    }
 
     /// <summary>What the application sees in an atomic run. So EF Core still lets its interceptors prepare each session.</summary>
     public bool AppearsOpen { get; set; } = driver.State == ConnectionState.Open;
@@ -38,7 +45,7 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
         get => driver.ConnectionString;
         set
         {
-            if (Atomic is not { } atomic || atomic.Connection != driver) (driver.ConnectionString, _canJoin) = (value, null);
+            if (Atomic is not { } atomic || atomic.Connection != driver) (driver.ConnectionString, _compared) = (value, null);
             else if (!atomic.CanJoin(driver, value ?? "")) throw atomic.Refuse("move its own context to another database");
         }
     }
@@ -52,15 +59,11 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
     public override ConnectionState State =>
         Atomic is null ? driver.State : AppearsOpen ? ConnectionState.Open : ConnectionState.Closed;
 
-    private FencingToken Token => scope.Leadership.Token;
+    public RunContext? Run => RunContext.Of(owner) is { Services.FencesConnections: true } run ? run : null;
 
-    private SqlFence Fence => field ??= FenceOf(scope);
-
-    public static SqlFence FenceOf(WorkScope scope) => scope.Services.Host.GetRequiredKeyedService<SqlFence>(scope.Services.Election);
-
-    /// <summary>Returns the seed or the tick that a scope belongs to. The scope of a whole leadership serves that of its caller.</summary>
-    public static IEffect? EffectOf(WorkScope scope) =>
-        scope.Leadership.Token.Hosted?.Features.Find<IEffect>() ?? scope.Call as IEffect ?? TickAttempt.Current;
+    public static SqlFence FenceOf(RunContext run) =>
+        run.Services!.Features.Find<SqlFence>()
+        ?? run.Services.Features.GetOrAdd(run.Services.Host.GetRequiredKeyedService<SqlFence>(run.Services.Election));
 
     /// <summary>Returns the driver's own connection, for a <see cref="SqlFence"/> that the work calls itself.</summary>
     public static DbConnection Unwrap(DbConnection connection) => connection switch
@@ -144,7 +147,16 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
     public async Task<CommandTransaction?> PrepareAsync(
         DbCommand command, bool isInScope, Func<Task>? afterwards, CancellationToken cancellationToken)
     {
-        SqlProvider provider = Fence.Row(driver, Token).Provider;
+        if (Run is not { } run)
+        {
+            if (command.Connection != driver) command.Connection = driver;
+            command.Transaction = _transaction is OwnTransaction { HasEnded: false } open ? open.Driver : null;
+            return null;
+        }
+
+        run.ThrowIfOver("The DbConnection cannot run a command");
+        SqlFence fence = FenceOf(run);
+        SqlProvider provider = fence.Row(driver, run.Token).Provider;
         string text = command.CommandText;
         string code = StatementText.CodeOf(text, provider.HasBackslashEscapes);
         bool writes = command.CommandType != CommandType.Text || StatementText.Writes(text, provider.HasBackslashEscapes);
@@ -158,34 +170,36 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
 
         if (command.Connection != driver) command.Connection = driver;
         command.Transaction = CheckedTransaction.OpenOn(driver);
-        if (writes) ThrowIfCannotWrite();
+        if (writes) AtomicTransaction.Of(run.Effect)?.OnWriteBeside("a connection");
         if (command.Transaction is not null)
             return TransactionStatements.FindControl(code) is { } verb ? throw CannotRun($"{verb} in a transaction") : null;
         if (_transaction is { HasEnded: false }) throw CannotRun("a command after its transaction has lost its connection");
         if (SessionStatements.ChangesNoData(text)) return null;
         // An atomic run may read a second database. On SQLite, a fenced read would wait for every writer.
-        if (!writes && (!provider.FunctionsCanWrite || AtomicTransaction.Of(EffectOf(scope)) is not null))
+        if (!writes && (!provider.FunctionsCanWrite || AtomicTransaction.Of(run.Effect) is not null))
         {
-            if (!Fence.HasRaised(driver, Token)) await Fence.TryRaiseAsync(driver, Token, cancellationToken);
+            RunFlow.Exempt();
+            if (!fence.HasRaised(driver, run.Token)) await fence.TryRaiseAsync(driver, run.Token, cancellationToken);
             return null;
         }
 
         if (isInScope && provider.Enlists)
         {
-            bool isChecked = provider.AfterEnlistedWrite is not null && await Fence.TryCheckEnlistedAsync(driver, Token, cancellationToken);
+            bool isChecked = provider.AfterEnlistedWrite is not null
+                && await fence.TryCheckEnlistedAsync(driver, run.Token, cancellationToken);
             command.CommandText += isChecked ? provider.AfterEnlistedWrite : throw CannotRun("a command in this TransactionScope");
             return null;
         }
 
         if (TransactionStatements.LeavesOpen(code)) throw CannotRun("a BEGIN without its end");
         if (TransactionStatements.TurnsOffForeignKeys(code)) throw CannotRun("PRAGMA foreign_keys together with other statements");
-        command.Transaction = await BeginAsync(SessionStatements.LevelOf(text), TransactionKind.Implicit, cancellationToken);
+        command.Transaction = await BeginAsync(run, SessionStatements.LevelOf(text), TransactionKind.Implicit, cancellationToken);
         return new CommandTransaction(command.Transaction, driver)
         {
             MayEndItself = TransactionStatements.FindControl(code) is not null,
             OnEndedAsync = async () =>
             {
-                await OnEndedAsync();
+                await OnEndedAsync(run);
                 if (afterwards is not null) await afterwards();
             },
         };
@@ -201,9 +215,11 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
     {
         CallerContext.Leave();
         if (_transaction is { HasEnded: false }) throw new InvalidOperationException("The connection already has a transaction.");
-        return _transaction = Atomic is { } atomic
-            ? await atomic.Savepoints.BeginAsync(this, isolationLevel)
-            : new OwnTransaction(this, await BeginAsync(isolationLevel, TransactionKind.Explicit, cancellationToken));
+        if (Atomic is { } atomic) return _transaction = await atomic.Savepoints.BeginAsync(this, isolationLevel);
+        RunContext? run = Run;
+        return _transaction = new OwnTransaction(this, run, run is null
+            ? await driver.BeginTransactionAsync(isolationLevel, cancellationToken)
+            : await BeginAsync(run, isolationLevel, TransactionKind.Explicit, cancellationToken));
     }
 
     /// <summary>A closed connection has nothing else to release, and may be one that the container disposes of later.</summary>
@@ -216,30 +232,21 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
     private static InvalidOperationException CannotRun(string what) =>
         new($"A fenced DbConnection cannot run {what}: begin and end each transaction with BeginTransaction and its methods.");
 
-    private Task<DbTransaction> BeginAsync(IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken) =>
-        Fence.BeginAndWatchAsync(driver, Token, level, kind, isHeld: () => true, cancellationToken);
+    private Task<DbTransaction> BeginAsync(RunContext run, IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken)
+    {
+        run.ThrowIfOver("The DbConnection cannot begin a transaction");
+        return FenceOf(run).BeginAndWatchAsync(driver, run.Token, level, kind, isHeld: () => Run == run, cancellationToken);
+    }
 
-    private Task OnEndedAsync()
+    private Task OnEndedAsync(RunContext? run)
     {
         CheckedTransaction.OnEnded(driver);
         ReopenCheck.Stop(driver);
-        return driver.State == ConnectionState.Open ? Fence.Row(driver, Token).UnmarkAsync(Token, willClose: true) : Task.CompletedTask;
+        if (run is null || driver.State != ConnectionState.Open) return Task.CompletedTask;
+        return FenceOf(run).Row(driver, run.Token).UnmarkAsync(run.Token, willClose: true);
     }
 
-    /// <summary>Refuses what is known to be wrong without a round trip. Only the database's check makes a write safe.</summary>
-    private void ThrowIfCannotWrite()
-    {
-        if (scope.Leadership.Remaining <= TimeSpan.Zero)
-        {
-            throw FenceRefusedException.By(
-                "sql", FenceProblem.LeaseEnded, Token, new FenceStatus(Token.Scope, null),
-                $"The DbConnection cannot write, because it belongs to the leadership {Token}, which is over.");
-        }
-
-        AtomicTransaction.Of(EffectOf(scope))?.OnWriteBeside("a connection");
-    }
-
-    private sealed class OwnTransaction(WorkConnection owner, DbTransaction begun) : WorkTransaction(owner, begun)
+    private sealed class OwnTransaction(WorkConnection owner, RunContext? run, DbTransaction begun) : WorkTransaction(owner, begun)
     {
         public override Task SaveAsync(string savepointName, CancellationToken cancellationToken = default) =>
             Driver.SaveAsync(savepointName, cancellationToken);
@@ -252,7 +259,7 @@ internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbC
 
         protected override async Task EndAsync(bool commits)
         {
-            await using CommandTransaction ending = new(Driver, owner.Driver) { OnEndedAsync = owner.OnEndedAsync };
+            await using CommandTransaction ending = new(Driver, owner.Driver) { OnEndedAsync = () => owner.OnEndedAsync(run) };
             if (!commits) return;
             TickClaim? claim = CheckedTransaction.Find(owner.Driver, Driver)?.Claim;
             claim?.ThrowIfCannotCommit();

@@ -16,6 +16,8 @@ internal sealed partial class FenceRow
     public async Task ExecuteAsync(string? statement, DbTransaction? transaction)
     {
         if (statement is null) return;
+        // A rollback must also run after the lease has ended.
+        RunFlow.Exempt();
         await using DbCommand command = connection.CreateCommand();
         command.CommandText = statement;
         command.Transaction = transaction;
@@ -31,6 +33,7 @@ internal sealed partial class FenceRow
     {
         CallerContext.Leave();
         if (!table.NeedsUnmark(token, willClose)) return;
+        RunFlow.Exempt();
         try
         {
             string statement = (OwnsTransaction ? null : table.UnmarkIfIdle) ?? table.Unmark!;

@@ -27,7 +27,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     protected virtual string Writer => nameof(SqlFence);
 
     /// <summary>The run of a job that makes this transaction, if any.</summary>
-    protected virtual TickAttempt? Attempt => tick is null ? TickAttempt.Current : TickAttempt.Of(tick);
+    protected virtual TickAttempt? Attempt => tick is null ? RunContext.Current?.Effect as TickAttempt : TickAttempt.Of(tick);
 
     /// <summary>Whether the connection was opened for this transaction.</summary>
     protected virtual bool WillClose => _wasClosed;
@@ -43,7 +43,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     public async Task<T> RunAsync<T>(
         Func<DbConnection, DbTransaction, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
-        IEffect? effect = token.Hosted?.Features.Find<IEffect>() ?? Attempt;
+        IEffect? effect = Attempt ?? RunContext.Current?.Effect;
         TickAttempt.Commit? commit = HasTick ? Attempt?.Expect(connection) : null;
         try
         {

@@ -11,7 +11,7 @@ namespace Tenure;
 /// <param name="connection">It leads to the database of the run's tenant.</param>
 /// <param name="tick">Null for a seed.</param>
 internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection, Tick? tick)
-    : FencedTransaction(WorkConnection.FenceOf(scope), connection, scope.Leadership.Token, tick, IsolationLevel.Unspecified)
+    : FencedTransaction(WorkConnection.FenceOf(scope.Context), connection, scope.Leadership.Token, tick, IsolationLevel.Unspecified)
 {
     private const string CommandSavepoint = "tenure_command";
 
@@ -19,7 +19,6 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     private static readonly TimeSpan LastCommandTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
-    private readonly AsyncLocal<bool> _isInFlow = new();
     private (object Command, TaskCompletionSource Ended)? _running;
     private object? _lastUser;
     private DbDataReader? _lastReader;
@@ -46,7 +45,9 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     protected override bool WillClose => true;
 
-    private string Subject => HasTick ? $"The atomic job '{Row.Scope}'" : "A seed";
+    public OutsideCommands Outside => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
+
+    public string Subject => HasTick ? $"The atomic job '{Row.Scope}'" : "A seed";
 
     /// <summary>Returns null unless the run is atomic, and its work has begun.</summary>
     public static AtomicTransaction? Of(IEffect? run) => run?.Features.Find<AtomicTransaction>();
@@ -65,6 +66,9 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
                 : "RunAtStartup, make it safe to repeat, and let it save by itself."));
         }
 
+        // Only the work's own commands are checked at the driver.
+        RunFlow.Exempt();
+        NpgsqlStatements.CountRuns(1);
         try
         {
             PoolerGate? gate = HasTick ? PoolerGate.Of(scope.Services, Connection) : null;
@@ -73,6 +77,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         finally
         {
             IsOpen = false;
+            NpgsqlStatements.CountRuns(-1);
         }
 
         Task BeginAndRunAsync(Action? onBegun) => RunAsync((_, transaction, _) => RunInTransactionAsync(transaction, onBegun), lost);
@@ -81,7 +86,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         {
             Transaction = transaction;
             onBegun?.Invoke();
-            await (storeVersion?.Invoke(WorkConnection.FenceOf(scope), transaction, () => WorkAsync(work), lost) ?? WorkAsync(work));
+            await (storeVersion?.Invoke(WorkConnection.FenceOf(scope.Context), transaction, () => WorkAsync(work), lost)
+                ?? WorkAsync(work));
             return true;
         }
     }
@@ -95,12 +101,12 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     }
 
     /// <summary>Returns a connection that stands for this transaction, if the given one leads to its database.</summary>
-    public WorkConnection Wrap(DbConnection own) => new(own, scope);
+    public WorkConnection Wrap(DbConnection own) => new(own, scope.Context);
 
     /// <summary>Call it before a write of the run on another connection. After the commit, that is an ordinary write.</summary>
     public void OnWriteBeside(string writer)
     {
-        if (HasCommitted || UnprotectedWrites.AreIntended) return;
+        if (HasCommitted || RunFlow.IsExempt) return;
         throw Refuse(_hasWorkEnded
             ? $"write with {writer} after it has failed"
             : $"write with {writer} that has another database or search path, or is not from the container");
@@ -126,7 +132,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         (command.Transaction, _lastUser) = (Transaction, user);
         // A procedure may commit, and an error outside the run's flow goes unnoticed.
         bool isProcedure = command.CommandType != CommandType.Text || code.Contains("CALL", StringComparison.OrdinalIgnoreCase);
-        if (isProcedure || !_isInFlow.Value) _mayBeAborted = true;
+        if (isProcedure || RunContext.Current != scope.Context) _mayBeAborted = true;
         if (!writes) return;
         Savepoints.OnWrite(user);
         // An outbox holds a transaction, and catches the errors of its handlers. Other writes are spared the round trips.
@@ -169,16 +175,16 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     /// <param name="action">Completes the sentence "An atomic job cannot".</param>
     /// <param name="isFinal">Whether another attempt would do the same.</param>
     /// <param name="cause">The driver's error.</param>
-    public InvalidOperationException Refuse(string action, bool isFinal = true, Exception? cause = null)
+    /// <param name="fix">Replaces the usual advice.</param>
+    public InvalidOperationException Refuse(string action, bool isFinal = true, Exception? cause = null, string? fix = null)
     {
         string other = HasTick ? "AddJob" : "RunAtStartup";
+        fix ??= $"change that, or if it is safe to repeat, register it with {other} and let it save by itself.";
         lock (_gate)
         {
             if (_refusal is not null) return new(_refusal.Message, _refusal.InnerException);
             _isRefusalFinal = isFinal;
-            return _refusal = new(
-                $"{Subject} cannot {action}: change that, or if it is safe to repeat, register it with {other} and let it save by itself.",
-                cause);
+            return _refusal = new($"{Subject} cannot {action}: {fix}", cause);
         }
     }
 
@@ -190,12 +196,11 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     private async Task WorkAsync(Func<Task> work)
     {
-        IEffect run = WorkConnection.EffectOf(scope)!;
+        IEffect run = scope.Context.Effect!;
         run.Features.GetOrAdd(this);
-        _isInFlow.Value = true;
         try
         {
-            await CaughtErrors.RunAsync(work, Notice);
+            await CallAsync(work);
             ThrowIfRefused();
             // A tick that commits without its changes would never run again. A lost connection must not end the attempts.
             if (Connection.State is not (ConnectionState.Closed or ConnectionState.Broken) && run.FindUnsaved?.Invoke() is { } context)
@@ -205,6 +210,11 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             await TakeTurnAsync(this, checksFirst: true);
             _hasWorkEnded = true;
             Exit(this);
+        }
+        catch (Exception) when (Outside.HasWritten)
+        {
+            Attempt?.Run.StopsRetries = true;
+            throw Outside.Failure();
         }
         catch (Exception exception) when (_isRefusalFinal || WrapsRefusal(exception))
         {
@@ -226,6 +236,22 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             if (last is not null) await last.WaitAsync(LastCommandTimeout).SuppressThrowing();
             if (last is { IsCompleted: false }) await Connection.CloseAsync();
         }
+    }
+
+    private async Task CallAsync(Func<Task> work)
+    {
+        try
+        {
+            RunFlow.Begin(scope.Context);
+            await CaughtErrors.RunAsync(work, Notice);
+        }
+        finally
+        {
+            RunFlow.Exempt();
+            await Outside.EndAsync();
+        }
+
+        if (Outside.HasWritten) throw Outside.Failure();
     }
 
     /// <summary>Sees each error in the run's flow, also one that a reader throws, or that the code catches.</summary>

@@ -12,7 +12,7 @@ internal abstract partial class SqlProvider
     /// <summary>Whether a backslash escapes a quote in an ordinary string.</summary>
     public virtual bool HasBackslashEscapes => false;
 
-    /// <summary>Selects the names of the stored functions that are not declared as read-only; null if none can be.</summary>
+    /// <summary>Selects the names and bodies of the stored functions that are not declared as read-only; null if none can be.</summary>
     public virtual string? WritingFunctions => null;
 
     /// <summary>Whether a read of the catalog can take a transaction's snapshot where the work's own statement would not.</summary>

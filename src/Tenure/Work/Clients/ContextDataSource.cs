@@ -128,7 +128,7 @@ internal sealed class ContextDataSource : DbDataSource
     public static DbConnection ReadConnection(IServiceProvider services, Type context)
     {
         // A work may cause a new connection, but this context is not that work's.
-        using IDisposable outside = Leadership.Leave();
+        using IDisposable outside = RunFlow.Leave();
         AsyncServiceScope scope = services.CreateAsyncScope();
         try
         {

@@ -52,7 +52,7 @@ internal sealed class FailedWrites(LeaderElection election) : IWorkloadMonitor
             : new([]);
     }
 
-    private void Add(Leadership leadership, string reason, bool isTransient)
+    public void Add(Leadership leadership, string reason, bool isTransient)
     {
         string scope = leadership.Token.Scope;
         RemovePast();

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 
 namespace Tenure;
 
@@ -14,7 +13,7 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
     public IVersionedObject OpenRecord(string key) => election.OpenRecord(key);
 
     // These two methods are not async, because the caller would not see a change of the current leadership.
-    public ValueTask<Leadership> CampaignAsync(CancellationToken cancellationToken = default) => Leadership.IsCurrentDeclined
+    public ValueTask<Leadership> CampaignAsync(CancellationToken cancellationToken = default) => RunFlow.Current is { IsHostCampaign: true }
         ? election.CampaignAsync(cancellationToken)
         : FenceAsync(election.CampaignAsync(cancellationToken)!, ReserveCurrent(), cancellationToken)!;
 
@@ -28,11 +27,11 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
         election.ObserveAsync(cancellationToken);
 
     /// <summary>Returns null in the work of another election or a group with fences, whose writes must keep their token.</summary>
-    private StrongBox<Leadership?>? ReserveCurrent()
+    private RunFlow? ReserveCurrent()
     {
         FencingToken? outer = Leadership.Current?.Token;
         bool isInFencedWork = outer is not null && outer.Scope != Name && HasFences(outer.Registration);
-        return isInFencedWork ? null : Leadership.ReserveCurrent();
+        return isInFencedWork ? null : RunFlow.Begin(RunContext.Current);
     }
 
     private bool HasFences(string scope) =>
@@ -41,7 +40,7 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
     private IReadOnlyList<IFence> FencesOf(string name) => HostedElection.Find(services, name)?.RegisteredFences ?? [];
 
     private async ValueTask<Leadership?> FenceAsync(
-        ValueTask<Leadership?> campaign, StrongBox<Leadership?>? current, CancellationToken cancellationToken)
+        ValueTask<Leadership?> campaign, RunFlow? current, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         if (await campaign is not { } leadership) return null;

@@ -8,22 +8,10 @@ internal sealed class UnprotectedWrites(string election, ILogger logger)
 {
     private const long RestartIntervalMilliseconds = 5_000;
 
-    private static readonly AsyncLocal<bool> Intended = new();
-
     /// <summary>It has an entry for each class of context and each declared job, and none for tenants.</summary>
     private readonly ConcurrentDictionary<object, bool> _logged = new(concurrencyLevel: 1, capacity: 0);
 
     private long _nextRestart;
-
-    /// <summary>Whether the calling flow means its writes to be unprotected. Set it in an async method.</summary>
-    public static bool AreIntended
-    {
-        get => Intended.Value;
-        set => Intended.Value = value;
-    }
-
-    /// <summary>Returns true once for each subject of a warning.</summary>
-    public bool IsFirst(object subject) => _logged.TryAdd(subject, true);
 
     /// <summary>Restarts work that stays refused, but not in a tight loop if each start is refused at once.</summary>
     public void RestartWork(FencingToken token)
@@ -37,6 +25,6 @@ internal sealed class UnprotectedWrites(string election, ILogger logger)
     /// <summary>Logs each subject once.</summary>
     public void Warn(object subject, string problem)
     {
-        if (IsFirst(subject)) logger.WriteNotProtected(election, problem);
+        if (_logged.TryAdd(subject, true)) logger.WriteNotProtected(election, problem);
     }
 }

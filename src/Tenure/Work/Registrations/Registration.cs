@@ -28,9 +28,6 @@ internal sealed class Registration(string name)
     /// <summary>The singletons of <c>CreatePerLeadership</c>.</summary>
     public HashSet<Type> PerLeadership { get; private set; } = [];
 
-    /// <summary>Whether the works have a fence that they call with connections of their own.</summary>
-    public bool HasConnectionFence { get; set; }
-
     /// <summary>Whether further elections share the backend's options, beside those of the workload.</summary>
     public bool HasSiblings { get; set; }
 

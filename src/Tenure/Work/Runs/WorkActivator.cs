@@ -8,19 +8,16 @@ namespace Tenure;
 /// <summary>Creates the object of a work that the user has named by its type.</summary>
 internal static class WorkActivator
 {
-    /// <summary>Logs what is not fenced about a work. Returns why it could never run, or null.</summary>
-    public static string? Check<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(HostedElection hosted)
-    {
-        hosted.WorkServices.CheckWork(typeof(T));
-        return MissingService<T>(hosted.Services);
-    }
+    /// <summary>Returns why a work could never run, or null.</summary>
+    public static string? Check<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(HostedElection hosted) =>
+        MissingService<T>(hosted.Services);
 
     /// <summary>Returns the container's object of the type. If the container has none, creates one, which the scope then owns.</summary>
     /// <param name="services">The provider of a work or a source.</param>
     public static T Get<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(IServiceProvider services)
         where T : class
     {
-        IOwningScope scope = AutofacProvider.Unwrap(services);
+        IOwningScope scope = services.GetRequiredService<IOwningScope>();
         T work = scope.GetService<T>() ?? (T)Create(scope, typeof(T), provider => ActivatorUtilities.CreateInstance<T>(provider));
         (scope as WorkScope)?.Run?.ThrowIfGivenUp();
         return work;

@@ -65,6 +65,9 @@ internal sealed class WorkRun : IDisposable
 
     public Leadership Leadership { get; }
 
+    /// <summary>That of the latest call; null before the first.</summary>
+    public RunContext? Context { get; private set; }
+
     /// <summary>Learns how work with a scope has ended. A run that only its leadership cancels needs one for such work.</summary>
     public IEndPolicy? EndPolicy { get; set; }
 
@@ -146,12 +149,14 @@ internal sealed class WorkRun : IDisposable
 
         // The process may have been paused since the caller's last check.
         if (Leadership.Remaining == TimeSpan.Zero) return new WorkOutcome.Cancelled(Thrown: null);
-        Leadership.Current = Leadership;
+        // Code without services is Tenure's own, or makes no use of a database.
+        RunContext context = Context = new(Leadership) { Caller = this };
+        RunFlow.Begin(context, isExempt: scopes is null);
         WorkScope? scope = null;
         WorkOutcome outcome;
         try
         {
-            scope = scopes?.CreateScope(Leadership);
+            scope = scopes?.CreateScope(context);
             scope?.Run = this;
             await work(scope!, Token);
             outcome = new WorkOutcome.Returned();
@@ -180,7 +185,7 @@ internal sealed class WorkRun : IDisposable
 
         // The work may have ended within a callback of its token. A disposal that blocks there would hold up the other callbacks.
         await _election.Runtime.SwitchToThreadPool();
-        using (scope.Enter()) await scope.DisposeAsync(OnDisposalThrew);
+        await scope.DisposeAsync(OnDisposalThrew);
         return outcome;
 
         void OnDisposalThrew(Exception exception)

@@ -19,20 +19,14 @@ internal static class AutofacProvider
     private const string ClassName = "Autofac.Extensions.DependencyInjection.AutofacServiceProvider";
 
     private static readonly ConcurrentDictionary<Type, ConstructorInfo?> Subclasses = [];
-    private static readonly ConditionalWeakTable<IServiceProvider, IOwningScope> Scopes = [];
 
     /// <summary>Returns the provider for the application's code. With any other container, that is the scope itself.</summary>
     public static IServiceProvider Wrap(IOwningScope scope, IServiceProvider container)
     {
         if (Subclasses.GetOrAdd(container.GetType(), Derive) is not { } constructor) return scope;
         object lifetimeScope = container.GetRequiredService(constructor.GetParameters()[0].ParameterType);
-        IServiceProvider provider = (IServiceProvider)constructor.Invoke([lifetimeScope, scope]);
-        Scopes.Add(provider, scope);
-        return provider;
+        return (IServiceProvider)constructor.Invoke([lifetimeScope, scope]);
     }
-
-    public static IOwningScope Unwrap(IServiceProvider provider) =>
-        Scopes.TryGetValue(provider, out IOwningScope? scope) ? scope : (IOwningScope)provider;
 
     private static ConstructorInfo? Derive(Type provider)
     {

@@ -1,6 +1,9 @@
 namespace Tenure;
 
-/// <summary>The scope of a work or a source. It also disposes of what the container does not know, such as the work's object.</summary>
+/// <summary>
+/// The scope of a work or a source, which is a service of its own provider. It also disposes of what the container does not know,
+/// such as the work's object.
+/// </summary>
 internal interface IOwningScope : IServiceProvider
 {
     /// <summary>The provider that the application's code gets.</summary>

@@ -6,16 +6,8 @@ namespace Tenure;
 /// </summary>
 internal interface IServiceBinding
 {
-    /// <summary>What messages call the fenced services.</summary>
-    string Name { get; }
-
     /// <summary>Whether <see cref="Bind"/> has to see the services of this type, be they fenced or not.</summary>
     bool Covers(Type type);
-
-    bool Fences(Type type);
-
-    /// <summary>Whether <see cref="Bind"/> can replace a service that was requested as this type.</summary>
-    bool CanBind(Type type);
 
     /// <summary>Returns a service like this one that keeps the leadership on every thread, or else the same one.</summary>
     object Bind(ServiceNode node, object service, WorkScope scope);

@@ -1,7 +1,7 @@
 namespace Tenure;
 
-/// <summary>Creates scopes whose services carry a leadership: the first one of that leadership, or one below another scope.</summary>
+/// <summary>Creates the scope of a run: the first one of its leadership, or one below that.</summary>
 internal interface IWorkScopeFactory
 {
-    WorkScope CreateScope(Leadership leadership);
+    WorkScope CreateScope(RunContext run);
 }

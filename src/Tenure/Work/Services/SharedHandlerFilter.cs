@@ -10,6 +10,6 @@ internal sealed class SharedHandlerFilter : IHttpMessageHandlerBuilderFilter
 {
     public Action<HttpMessageHandlerBuilder> Configure(Action<HttpMessageHandlerBuilder> next) => builder =>
     {
-        using (Leadership.Leave()) next(builder);
+        using (RunFlow.Leave()) next(builder);
     };
 }

@@ -40,7 +40,8 @@ internal sealed class SourceScope(AsyncServiceScope container, ElectionContext c
 
     public void Own(object disposable) => _owned.Push(disposable);
 
-    public object? GetService(Type serviceType) => container.ServiceProvider.GetService(serviceType);
+    public object? GetService(Type serviceType) =>
+        serviceType == typeof(IOwningScope) ? this : container.ServiceProvider.GetService(serviceType);
 
     public object? GetKeyedService(Type serviceType, object? serviceKey) =>
         container.ServiceProvider.GetKeyedService(serviceType, serviceKey);

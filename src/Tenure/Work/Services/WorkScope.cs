@@ -6,21 +6,18 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Tenure;
 
 /// <summary>
-/// The services of a work: a scope of the host's container, whose services carry one leadership to every thread. It is also
+/// The services of a work: a scope of the host's container, whose services carry one run to every thread. It is also
 /// the provider and the scope factory that these services get.
 /// </summary>
 /// <param name="services">The election's rules.</param>
 /// <param name="container">Creates the services that need no leadership.</param>
-/// <param name="leadership">The work's leadership.</param>
+/// <param name="context">The run that its services belong to.</param>
 /// <param name="parent">The scope that has created this one; null for the first of a leadership.</param>
-internal sealed class WorkScope(WorkServices services, AsyncServiceScope container, Leadership leadership, WorkScope? parent)
+internal sealed class WorkScope(WorkServices services, AsyncServiceScope container, RunContext context, WorkScope? parent)
     : IKeyedServiceProvider, IServiceScope, IServiceScopeFactory, IWorkScopeFactory, IOwningScope, IAsyncDisposable
 {
-    private static readonly AsyncLocal<object?> AmbientCall = new();
-
     private readonly Lock _gate = new();
     private readonly WorkScope? _root = parent?.Root;
-    private object? _call = parent?._call;
 
     // A member of a group has thousands of scopes, and many of them create nothing.
     private Dictionary<ServiceNode, object?>? _scoped;
@@ -29,19 +26,15 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     private volatile bool _hasOwnServices;
     private volatile bool _isDisposed;
 
-    /// <summary>What <see cref="BeginCall"/> has given to the calling flow, or to the scope that it has entered.</summary>
-    public static object? CurrentCall => AmbientCall.Value;
-
     public IServiceProvider ServiceProvider => field ??= AutofacProvider.Wrap(this, container.ServiceProvider);
 
     public bool IsDisposed => _isDisposed;
 
     public WorkServices Services => services;
 
-    public Leadership Leadership => leadership;
+    public RunContext Context => context;
 
-    /// <summary>What <see cref="BeginCall"/> has given to this scope, or to the one that has created it.</summary>
-    public object? Call => _call;
+    public Leadership Leadership => context.Leadership;
 
     /// <summary>The first scope of the leadership.</summary>
     public WorkScope Root => _root ?? this;
@@ -57,34 +50,31 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
 
     public void Own(object disposable) => (_owned ??= []).Push(disposable);
 
-    /// <summary>Makes this scope and its nested ones carry the state of one call of the work, like the leadership.</summary>
-    public void BeginCall(object state) => AmbientCall.Value = _call = state;
-
-    /// <summary>Makes the leadership and the call current, until the result is disposed.</summary>
-    public IDisposable Enter() => new Entry(leadership, _call);
+    /// <summary>Ties what is created to this scope's run, until the result is disposed.</summary>
+    public IDisposable? Enter() => services.IsFenced ? RunFlow.Resolve(context) : null;
 
     public IServiceScope CreateScope()
     {
-        WorkScope nested = services.CreateScope(leadership, this);
+        WorkScope nested = services.CreateScope(context, this);
         PrepareNested?.Invoke(nested.ServiceProvider);
         // Only now, because the preparation may create a scope itself.
         nested.PrepareNested = PrepareNested;
         return nested;
     }
 
-    WorkScope IWorkScopeFactory.CreateScope(Leadership leadership) => services.CreateScope(leadership, this);
+    WorkScope IWorkScopeFactory.CreateScope(RunContext run) => services.CreateScope(run, this);
 
     public object? GetService(Type serviceType) => GetKeyedService(serviceType, serviceKey: null);
 
     public object? GetKeyedService(Type serviceType, object? serviceKey)
     {
         ThrowIfDisposed();
-        using IDisposable? entry = EnterIfElsewhere();
+        if (serviceType == typeof(IOwningScope)) return this;
+        using IDisposable? entry = Enter();
         ServiceNode node = services.Graph.Find(serviceType, serviceKey);
         using ITimer? limit = node.Instance is null ? Run?.LimitCreation(serviceType) : null;
         object? service = Resolve(node);
         if (service is not null && !node.IsSingleton && !node.IsProvider) _hasOwnServices = true;
-        if (service is not null && !FactoryProvider.IsInCall) services.WarnOfClients(node);
         return service;
     }
 
@@ -92,8 +82,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
         GetKeyedService(serviceType, serviceKey) ?? container.ServiceProvider.GetRequiredKeyedService(serviceType, serviceKey);
 
     /// <summary>Calls a registration's factory or constructor, whatever its lifetime. The caller disposes of the result.</summary>
-    public object? Instantiate(ServiceNode node) => node.Factory is not { } factory ? Construct(node.Construction!)
-        : services.IsDatabaseAccess(node) ? new FactoryProvider(this).Call(factory) : factory(ServiceProvider);
+    public object? Instantiate(ServiceNode node) => node.Factory is { } factory ? factory(ServiceProvider) : Construct(node.Construction!);
 
     /// <summary>Disposes of the service with the scope, before those that were created earlier.</summary>
     public void Track(object service)
@@ -132,16 +121,13 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
         await Disposal.RunAsync([container, .. slots], failed).ConfigureAwait(false);
     }
 
-    private IDisposable? EnterIfElsewhere() =>
-        services.IsFenced && (Leadership.Current != leadership || CurrentCall != _call) ? Enter() : null;
-
     private object? Resolve(ServiceNode node)
     {
         if (node.IsProvider) return node.Type == typeof(IServiceProvider) ? ServiceProvider : this;
         if (services.IsPerLeadership(node))
         {
             // Its loops outlast the call that needs it first.
-            using (Root.EnterIfElsewhere()) return Root.CreateOnce(node);
+            using (Root.Enter()) return Root.CreateOnce(node);
         }
 
         if (!services.IsConstructed(node)) return services.Bind(node, services.Resolve(node, container.ServiceProvider), this);
@@ -192,22 +178,4 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     }
 
     private void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(_isDisposed, typeof(IServiceProvider));
-
-    private sealed class Entry : IDisposable
-    {
-        private readonly object? _previousCall = CurrentCall;
-        private readonly IDisposable _leadership;
-
-        public Entry(Leadership leadership, object? call)
-        {
-            _leadership = leadership.Enter();
-            AmbientCall.Value = call;
-        }
-
-        public void Dispose()
-        {
-            AmbientCall.Value = _previousCall;
-            _leadership.Dispose();
-        }
-    }
 }

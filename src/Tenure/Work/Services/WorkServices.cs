@@ -14,8 +14,6 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
 {
     private readonly IServiceBinding? _binding = BindingOf(election, host.GetKeyedService<IServiceBinding>(election.Name));
     private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);
-    private readonly ConcurrentDictionary<ServiceNode, bool> _examined = new(concurrencyLevel: 1, capacity: 0);
-    private readonly ConcurrentDictionary<ServiceNode, bool> _requested = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, string?> _heldConnections = new(concurrencyLevel: 1, capacity: 0);
     private FailedWrites? _failedWrites;
 
@@ -41,6 +39,12 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
 
     public bool HasBinding => _binding is not null;
 
+    /// <summary>Whether the container's connections are fenced for the works.</summary>
+    public bool FencesConnections => election.Application?.HasDatabase == true;
+
+    /// <summary>Whether the drivers start no command of a run that is over.</summary>
+    public bool StopsCommands => HasBinding || election.Application is not null;
+
     public ServiceGraph Graph { get; } = host.GetRequiredService<ServiceGraph>();
 
     /// <summary>Whether the work's services have to keep its leadership. Without a fence, nothing depends on that.</summary>
@@ -52,16 +56,21 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// <summary>Returns null if no host runs work with this token.</summary>
     public static WorkServices? Of(FencingToken token) => token.Hosted?.Features.Find<WorkServices>();
 
-    public WorkScope CreateScope(Leadership leadership) => CreateScope(leadership, parent: null);
+    /// <summary>Whether this is a general type of ADO.NET, in whose place a work can get a wrapper.</summary>
+    public static bool IsConnection(Type type) =>
+        type == typeof(DbConnection) || type == typeof(IDbConnection) || type == typeof(DbDataSource);
 
-    /// <param name="leadership">The leadership that the scope's services carry.</param>
+    public WorkScope CreateScope(RunContext run) => CreateScope(run, parent: null);
+
+    /// <param name="run">The run that the scope's services belong to. Its first scope is its own.</param>
     /// <param name="parent">The scope that creates this one; null for the first of a leadership.</param>
-    public WorkScope CreateScope(Leadership leadership, WorkScope? parent)
+    public WorkScope CreateScope(RunContext run, WorkScope? parent)
     {
         Candidate ??= host.Election(election.Name);
-        HostedToken hosted = leadership.Token.Host(leadership);
-        if (parent is null) hosted.Features.GetOrAdd(this);
-        return new(this, host.CreateAsyncScope(), leadership, parent);
+        if (parent is null) run.Token.Host(run.Leadership).Features.GetOrAdd(this);
+        WorkScope scope = new(this, host.CreateAsyncScope(), run, parent);
+        run.Scope ??= scope;
+        return scope;
     }
 
     public bool IsPerLeadership(ServiceNode node) => node.IsSingleton && election.PerLeadership.Contains(node.Type);
@@ -101,11 +110,9 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
             + $"Add CreatePerLeadership<{shared.Type.DisplayName()}>() to the election.");
     }
 
-    /// <summary>Logs what the container keeps from being fenced. Returns why the works could never run, or null.</summary>
+    /// <summary>Returns why the works could never run, or null.</summary>
     public string? CheckContainer()
     {
-        if (!IsDefaultContainer && _binding is not null)
-            Logger.ContainerNotFenced(election.Name, host.GetType().DisplayName(), _binding.Name);
         if (election.PerLeadership.FirstOrDefault(type => host.GetServices<IHostedService>().Any(type.IsInstanceOfType)) is { } hosted)
         {
             return $"{hosted.DisplayName()} is a hosted service, and nothing would start the instance that "
@@ -119,59 +126,11 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
             : null;
     }
 
-    /// <summary>Logs the singletons of a work that can write without its leadership, as far as the registrations show them.</summary>
-    public void CheckWork(Type work)
-    {
-        if (_binding is null) return;
-        ServiceNode node = Graph.Find(work, key: null);
-        if (node.IsSingleton && !IsPerLeadership(node))
-        {
-            if (_examined.TryAdd(node, true)) Logger.SingletonWork(election.Name, work.DisplayName(), _binding.Name);
-            return;
-        }
-
-        foreach (ServiceNode dependency in (node.Descriptor is null ? Graph.Describe(work) : node).Dependencies)
-        {
-            if (dependency is { IsSingleton: true, Implementation: { } type } && !IsPerLeadership(dependency)) Examine(dependency, type);
-        }
-    }
-
-    /// <summary>Whether the service is a context, its options or a client of a database: see <see cref="FactoryProvider"/>.</summary>
-    public bool IsDatabaseAccess(ServiceNode node) =>
-        IsDefaultContainer && (ClientOf(node.Type) is not null || _binding?.Covers(node.Type) == true);
-
-    /// <summary>Logs the unfenced data sources and connections that a work gets with a service, except those of its contexts.</summary>
-    public void WarnOfClients(ServiceNode node)
-    {
-        if (_binding is null || election.HasConnectionFence || _requested.ContainsKey(node) || !_requested.TryAdd(node, true)) return;
-        if (ClientOf(node.Type) is { } client)
-        {
-            bool isFenced = node.Key is null && _binding.CanBind(node.Type);
-            if (!isFenced && Unprotected.IsFirst(client)) Logger.DataSourceNotFenced(election.Name, client.DisplayName());
-            return;
-        }
-
-        Type type = node.Implementation ?? node.Instance?.GetType() ?? node.Type;
-        if (node.Items is null && (IsInfrastructure(type) || _binding.Covers(type))) return;
-        // The factory of a singleton has asked the host's provider, so only its result's constructors show what it has got.
-        IEnumerable<ServiceNode> parts = node.Items ?? node.Construction?.Arguments.OfType<ServiceNode>()
-            ?? (node.IsSingleton ? ParametersOf(type, node.Key).Where(part => part.Descriptor is not null) : []);
-        foreach (ServiceNode part in parts) WarnOfClients(part);
-    }
-
-    /// <summary>Returns a dependency of a fenced class that can create further fenced services, if it has one.</summary>
-    public Type? FindWritingDependency(Type fenced, Type ignored) =>
-        ParametersOf(fenced, key: null)
-            .FirstOrDefault(node => !node.Type.IsAssignableTo(ignored) && CanWrite(node, seen: []))?.Type;
-
     private static IServiceBinding? BindingOf(Registration election, IServiceBinding? contexts) =>
         election.Application?.Extend(contexts) ?? contexts;
 
     private static ILogger CreateLogger(IServiceProvider host) =>
         host.GetRequiredService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category);
-
-    private static Type? ClientOf(Type service) => (service.IsSubclassOf(typeof(Delegate)) ? service.GenericTypeArguments : [service])
-        .FirstOrDefault(type => type.IsAssignableTo(typeof(DbDataSource)) || type.IsAssignableTo(typeof(IDbConnection)));
 
     private static object? Get(IServiceProvider scope, Type type, object? key) =>
         key is null ? scope.GetService(type) : scope.GetKeyedService(type, key);
@@ -200,14 +159,13 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         if (instance is null)
         {
             if (node.Hidden is { } hidden) ResolveScopedServices(Graph.Find(hidden.List, node.Key), scope);
-            using IDisposable outside = Leadership.Leave();
+            using IDisposable outside = RunFlow.Leave();
             node.Instance = instance = node.Hidden is var (list, index)
                 ? ((IEnumerable)Get(scope, list, node.Key)!).Cast<object>().ElementAtOrDefault(index)
                 : Get(scope, node.Type, node.Key);
         }
 
         if (instance is not null && FindHeldConnection(node, instance.GetType()) is { } held) throw new InvalidOperationException(held);
-        if (instance is not null && HasBinding) Examine(node, instance.GetType());
         return instance;
     }
 
@@ -229,23 +187,15 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// </summary>
     private string? FindHeldConnection(ServiceNode singleton, Type implementation)
     {
-        return _binding is null ? null : _heldConnections.GetOrAdd(singleton, _ => Holds(implementation, singleton.Key, seen: [])
+        return !FencesConnections ? null : _heldConnections.GetOrAdd(singleton, _ => Holds(implementation, singleton.Key, seen: [])
             ? $"The singleton {singleton.Type.DisplayName()} has a DbDataSource or a connection, which cannot be fenced for the work of "
                 + $"'{election.Name}': register it with AddScoped, or give it a keyed one if it only reads."
             : null);
 
         bool Holds(Type type, object? key, HashSet<ServiceNode> seen) => !IsInfrastructure(type)
-            && ParametersOf(type, key).Where(node => node.Descriptor is not null && seen.Add(node)).Any(node => ClientOf(node.Type) is null
-                ? Holds(node.Implementation ?? node.Type, node.Key, seen)
-                : node.Key is null && _binding!.CanBind(node.Type));
-    }
-
-    private void Examine(ServiceNode singleton, Type implementation)
-    {
-        if (_examined.ContainsKey(singleton) || !_examined.TryAdd(singleton, true)) return;
-        if (_binding!.CanBind(singleton.Type)) return;
-        if (GivesContext(implementation) || CanWrite(implementation, singleton.Key, seen: []))
-            Logger.SingletonNotFenced(election.Name, singleton.Type.DisplayName(), _binding.Name);
+            && ParametersOf(type, key).Where(node => node.Descriptor is not null && seen.Add(node)).Any(node => IsConnection(node.Type)
+                ? node.Key is null
+                : Holds(node.Implementation ?? node.Type, node.Key, seen));
     }
 
     /// <summary>Inspects every constructor, because a factory can call one that the container could not.</summary>
@@ -254,14 +204,4 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         .SelectMany(constructor => constructor.GetParameters())
         .Select(parameter => Graph.Find(parameter, key))
         .SelectMany(node => node.Items ?? [node]);
-
-    private bool CanWrite(Type type, object? key, HashSet<ServiceNode> seen) =>
-        !IsInfrastructure(type) && ParametersOf(type, key).Where(seen.Add).Any(node => CanWrite(node, seen));
-
-    private bool CanWrite(ServiceNode node, HashSet<ServiceNode> seen) =>
-        node.IsProvider || GivesContext(node.Implementation ?? node.Type)
-        || (node.Descriptor is not null && CanWrite(node.Implementation ?? node.Type, node.Key, seen));
-
-    private bool GivesContext(Type type) =>
-        _binding!.Fences(type) || (type.IsSubclassOf(typeof(Delegate)) && type.GenericTypeArguments.Any(_binding.Fences));
 }

@@ -9,7 +9,7 @@ internal sealed record JobRegistration(
     string Name,
     string Expression,
     Action<ScheduleOptions>? Configure,
-    Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> Work)
+    JobWork Work)
 {
     /// <summary>Returns why the job could never run in this host, or null.</summary>
     public Func<HostedElection, string?>? Problem { get; init; }

@@ -53,7 +53,7 @@ internal sealed class MySqlProvider : SqlProvider
     public override bool HasBackslashEscapes => true;
 
     public override string WritingFunctions => """
-        SELECT routine_name FROM information_schema.routines
+        SELECT routine_name, routine_definition FROM information_schema.routines
         WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')
         """;
 

@@ -1,0 +1,68 @@
+namespace Tenure;
+
+/// <summary>
+/// One call of the user's code under a leadership. Tenure passes it as an argument, and <see cref="RunFlow"/> carries it across
+/// that code. A command asks for its run when it executes: see docs/dev/adr/0097.
+/// </summary>
+internal sealed class RunContext(Leadership leadership)
+{
+    private volatile bool _hasLetGo;
+    private volatile bool _hasFailed;
+
+    /// <summary>The run of the calling code, unless that has let go.</summary>
+    public static RunContext? Current => RunFlow.Current?.Run is { _hasLetGo: false } run ? run : null;
+
+    public Leadership Leadership => leadership;
+
+    public FencingToken Token => leadership.Token;
+
+    /// <summary>Null if the application has campaigned by itself.</summary>
+    public WorkServices? Services => WorkServices.Of(Token);
+
+    /// <summary>Null for a request, and for a leadership that the application has entered.</summary>
+    public WorkRun? Caller { get; init; }
+
+    /// <summary>The run's own scope; null if it gets no services from Tenure.</summary>
+    public WorkScope? Scope { get; set; }
+
+    /// <summary>The tick or the seed; null in other work.</summary>
+    public IEffect? Effect { get; private set; }
+
+    /// <summary>Returns the run of a command.</summary>
+    /// <param name="owner">The run whose scope has created the command's context or connection, if any.</param>
+    public static RunContext? Of(RunContext? owner)
+    {
+        RunContext? caller = Current;
+        if (owner is null || owner._hasLetGo) return caller;
+        // The scope of a whole leadership serves each of its ticks.
+        return owner.Effect is null && caller?.Leadership == owner.Leadership ? caller : owner;
+    }
+
+    public void Begin(IEffect effect)
+    {
+        Effect = effect;
+        leadership.LatestEffect = this;
+    }
+
+    /// <summary>Ends a tick or a seed. What it has left running is ordinary code after a success, and is refused otherwise.</summary>
+    public void End(bool hasSucceeded)
+    {
+        _hasLetGo = hasSucceeded;
+        _hasFailed = !hasSucceeded;
+        Interlocked.CompareExchange(ref leadership.LatestEffect, null, this);
+    }
+
+    /// <summary>Refuses what is known to be wrong without a round trip. Only the database's check makes a write safe.</summary>
+    /// <param name="refused">Begins the message, as in "Shop cannot write".</param>
+    public void ThrowIfOver(string refused)
+    {
+        if (!_hasFailed && leadership.Remaining > TimeSpan.Zero) return;
+        string message = _hasFailed
+            ? $"{refused}: it belongs to a run of '{Token.Scope}' that has failed or was cancelled. Await each task that a run starts. "
+                + "Start a loop that outlives the run inside Leadership.Suppress()."
+            : $"{refused}: it belongs to the leadership {Token}, which is over. Stop when the work's cancellation token is cancelled.";
+        // Nobody observes the exception of a task that was left behind.
+        if (_hasFailed) Services?.FailedWrites.Add(leadership, message, isTransient: true);
+        throw FenceRefusedException.By("sql", FenceProblem.LeaseEnded, Token, new FenceStatus(Token.Scope, null), message);
+    }
+}

@@ -1,0 +1,75 @@
+namespace Tenure;
+
+/// <summary>
+/// Says which run the calling code and its tasks belong to. Each method makes a new value current, and the disposal of its result
+/// restores the previous one. An async method restores that by itself.
+/// </summary>
+internal sealed class RunFlow : IDisposable
+{
+    private static readonly AsyncLocal<RunFlow?> Ambient = new();
+
+    private readonly RunFlow? _previous;
+
+    private RunFlow(RunContext? run, RunFlow? previous)
+    {
+        Run = run;
+        _previous = previous;
+        Exempts = previous?.Exempts == true;
+        Ambient.Value = this;
+    }
+
+    public static RunFlow? Current => Ambient.Value;
+
+    /// <summary>The run whose scope is creating a service. That service belongs to it on every thread.</summary>
+    public static RunContext? Resolving => Current is { IsResolving: true } ? RunContext.Current : null;
+
+    /// <summary>The run that was current before the flow has entered a scope, or has left for a singleton's constructor.</summary>
+    public static RunContext? Replaced => Current?.Outermost._previous?.Run;
+
+    /// <summary>Whether the commands are Tenure's own, or are meant to lack the run's protection.</summary>
+    public static bool IsExempt => Current?.Exempts == true;
+
+    /// <summary>A campaign of the application sets it after the victory.</summary>
+    public RunContext? Run { get; set; }
+
+    /// <summary>Whether the caller of the flow's next campaign raises the fences and enters the leadership by itself.</summary>
+    public bool IsHostCampaign { get; set; }
+
+    private bool Exempts { get; init; }
+
+    private bool IsResolving { get; set; }
+
+    private RunContext? Suppressed { get; set; }
+
+    /// <summary>A work's scope enters its run, and a factory that it calls enters it again.</summary>
+    private RunFlow Outermost => _previous is { _previous: not null } outer && outer.Run == Run ? outer.Outermost : this;
+
+    /// <summary>Starts a flow that never returns to the present one.</summary>
+    public static RunFlow Begin(RunContext? run, bool isExempt = false) => new(run, previous: null) { Exempts = isExempt };
+
+    public static RunFlow Enter(RunContext run) => new(run, Current);
+
+    /// <summary>Returns null if the application has suppressed this run.</summary>
+    public static RunFlow? Resolve(RunContext run) => Suppresses(run) ? null : new(run, Current) { IsResolving = true };
+
+    public static RunFlow Leave() => new(run: null, Current);
+
+    public static RunFlow Exempt() => new(Current?.Run, Current) { Exempts = true };
+
+    /// <summary>Leaves the run, and also keeps its scope from entering it.</summary>
+    public static RunFlow Suppress()
+    {
+        RunContext? suppressed = Current?.Run ?? Current?.Suppressed;
+        return new(run: null, Current) { Exempts = true, Suppressed = suppressed };
+    }
+
+    public static bool Suppresses(RunContext run) => Current?.Suppressed?.Leadership == run.Leadership;
+
+    /// <summary>A loop that was started meanwhile keeps this value, but is no longer inside the block.</summary>
+    public void Dispose()
+    {
+        IsResolving = false;
+        Suppressed = null;
+        if (Current?.Run == Run) Ambient.Value = _previous;
+    }
+}
