@@ -60,12 +60,14 @@ public abstract partial class WriteTests<TDatabase>(TDatabase database) : IClass
     {
         await using Leader leader = await Leader.StartAsync(database);
         await leader.SupersedeAsync();
+        await using Shop owner = database.Open();
+        await owner.Database.OpenConnectionAsync();
 
         await leader.InWorkAsync(async shop =>
         {
             foreach (ConnectionState state in new[] { ConnectionState.Closed, ConnectionState.Open })
             {
-                if (state == ConnectionState.Open) await shop.Database.OpenConnectionAsync();
+                if (state == ConnectionState.Open) shop.Database.SetDbConnection(owner.Database.GetDbConnection());
                 (await Should.ThrowAsync<FenceRefusedException>(() => shop.AddOrderAsync("stale"))).Problem
                     .ShouldBe(FenceProblem.StaleToken);
                 await Should.ThrowAsync<FenceRefusedException>(() => shop.Database.ExecuteFencedAsync(_ => Task.CompletedTask));

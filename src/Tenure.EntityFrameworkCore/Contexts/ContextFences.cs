@@ -37,6 +37,19 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
         return new LeaderContext(context, state, this, FenceOf(run)!, run, IfFencing(RunContext.Current)?.Leadership);
     }
 
+    /// <summary>Also returns null if the context has been disposed of. A connection can outlive its context.</summary>
+    public LeaderContext? FindUnlessDisposed(DbContext context)
+    {
+        try
+        {
+            return Find(context);
+        }
+        catch (ObjectDisposedException)
+        {
+            return null;
+        }
+    }
+
     public VisitedDatabases VisitedBy(Leadership leadership) => _visited.GetOrCreateValue(leadership.Token);
 
     public static IEnumerable<IInterceptor> InterceptorsOf(DbContext context) =>

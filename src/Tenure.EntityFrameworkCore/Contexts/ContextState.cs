@@ -70,6 +70,9 @@ internal sealed class ContextState
     /// <summary>Whether EF Core itself is opening the connection.</summary>
     public bool IsOpening { get; set; }
 
+    /// <summary>Whether the application has opened it through EF Core, which then keeps it open, also after it had to reopen it.</summary>
+    public bool IsKeptOpen { get; set; }
+
     /// <summary>Whether the session may now find another table of fences than its connection string suggests.</summary>
     public bool MayHaveChangedSchema { get; set; }
 

@@ -5,6 +5,7 @@ using Microsoft.EntityFrameworkCore.ChangeTracking.Internal;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Diagnostics.Internal;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Infrastructure.Internal;
 using Microsoft.EntityFrameworkCore.Internal;
 using Microsoft.EntityFrameworkCore.Query;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -24,6 +25,7 @@ internal static class EntityFrameworkInternals
     private static readonly FieldInfo? Services = typeof(DbContext).GetField("_contextServices", Private);
     private static readonly FieldInfo? Connection = typeof(RelationalConnection).GetField("_connection", Private);
     private static readonly FieldInfo? Disposed = typeof(RelationalTransaction).GetField("_disposed", Private);
+    private static readonly FieldInfo? InUse = typeof(ConcurrencyDetector).GetField("_inCriticalSection", Private);
 
     public static bool HasFields =>
         Services is not null && Options?.FieldType == typeof(DbContextOptions) && Disposed?.FieldType == typeof(bool)
@@ -92,6 +94,10 @@ internal static class EntityFrameworkInternals
     /// Whether the context is inside SaveChanges. No interceptor sees every end of SaveChanges, so a flag of our own could be stale.
     /// </summary>
     public static bool IsSaving(DbContext context) => context.GetService<IStateManager>().SavingChanges;
+
+    /// <summary>Whether the context is certain to be in a query, a command or a save. No event precedes a query's opening.</summary>
+    public static bool IsExecuting(DbContext context) =>
+        IsSaving(context) || (context.GetService<IConcurrencyDetector>() is ConcurrencyDetector detector && InUse?.GetValue(detector) is 1);
 
     /// <summary>
     /// Counts the tracked entities. The public way would detect changes, and configure an unused context before it has its tenant.

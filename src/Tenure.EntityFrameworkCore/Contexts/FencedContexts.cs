@@ -17,6 +17,7 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
         host.GetServices<FenceRegistration>().ToLookup(registration => registration.Election);
 
     private readonly ConcurrentDictionary<string, Dictionary<Type, SqlFence>> _fences = [];
+    private readonly ConcurrentDictionary<(string Election, Location Database), SqlFence> _located = [];
 
     /// <summary>Whether a registration may have created Tenure's tables before the application has created its own.</summary>
     public bool AddsRows => _registrations.SelectMany(each => each).Any(each => each.Fence(host).AddsRows);
@@ -27,8 +28,19 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
     /// </summary>
     public IEnumerable<Type> Of(string election) => FencesOf(election).Keys;
 
+    /// <summary>It remembers the result, because a former leader's write may come after the container's disposal.</summary>
+    public static FencedContexts? Of(WorkServices work) => work.Features.Find<FencedContexts>()
+        ?? (work.Host.GetService<FencedContexts>() is { } contexts ? work.Features.GetOrAdd(contexts) : null);
+
     public SqlFence? FenceOf(string election, Type context) =>
         _registrations.Contains(election) ? FencesOf(election).GetValueOrDefault(context) : null;
+
+    /// <summary>Returns the token's fence if the connection leads to the database of a context that its election has named.</summary>
+    public SqlFence? FenceAt(DbConnection connection, SqlProvider provider, FencingToken token)
+    {
+        Location database = new(provider, provider.ServerOf(connection), connection.Database);
+        return SqlFence.FindFor(token, election => _located.GetValueOrDefault((election, database)));
+    }
 
     /// <summary>Returns null for a context that has no database without a tenant.</summary>
     public static Location? Locate(IServiceProvider scope, Type type)
@@ -74,6 +86,7 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
         Location? database = Locate(scope, named.Context);
         Type[] neighbors = [.. others.Where(type => Locate(scope, type) == database)];
         if (database is null) return neighbors;
+        _located[(named.Election, database)] = named.Fence(host);
         foreach (Type type in neighbors) DatabaseGuards.CheckModel((DbContext)scope.GetRequiredService(type), named.Fence(host), host);
         return neighbors;
     }

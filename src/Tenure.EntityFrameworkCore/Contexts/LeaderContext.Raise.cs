@@ -4,11 +4,11 @@ using System.Transactions;
 
 namespace Tenure.EntityFrameworkCore;
 
-// The raise before the work's first read in a database. Without it, a former leader could commit after that read.
+// What follows the opening of a connection. Without a raise, a former leader could commit after the work's first read.
 internal sealed partial class LeaderContext
 {
     /// <summary>A scope may belong to the caller's thread alone, and the raise for a synchronous method runs on another.</summary>
-    private readonly bool _isInScope = IsInScope();
+    private readonly bool _isInScope = SessionFence.IsInScope;
 
     public VisitedDatabases Visited => fences.VisitedBy(run.Leadership);
 
@@ -54,17 +54,17 @@ internal sealed partial class LeaderContext
         }
     }
 
-    private static bool IsInScope()
+    /// <summary>Fences all commands of the open connection, also those that bypass EF Core.</summary>
+    /// <inheritdoc cref="SessionFence.AddAsync"/>
+    public Task FenceSessionAsync(DbConnection connection, bool willRemove, CancellationToken cancellationToken)
     {
-        try
-        {
-            return Transaction.Current is not null;
-        }
-        catch (InvalidOperationException)
-        {
-            // The scope is complete, but has not committed yet.
-            return true;
-        }
+        bool mayHaveFence = Visited.HasFence(connection) || fence.HasRaised(connection, Token) || run.Leadership.Left <= TimeSpan.Zero;
+        bool isEnlisted = _isInScope && Providers.Find(context)?.Enlists != false;
+        if (!mayHaveFence || isEnlisted || IsInFencedTransaction(connection)) return Task.CompletedTask;
+        OnMarking();
+        return SessionFence.AddAsync(fence.Row(connection, Token), run, Applies, willRemove, cancellationToken);
+
+        bool Applies() => fences.FindUnlessDisposed(context)?.Token == Token;
     }
 
     private bool IsInFencedTransaction(DbConnection connection) =>

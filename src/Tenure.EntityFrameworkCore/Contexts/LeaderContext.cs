@@ -143,6 +143,8 @@ internal sealed partial class LeaderContext(
         bool isInTransaction = state.CommandTransaction is not null || FencedTransaction.On(connection) is not null;
         if (isInTransaction || connection.State != ConnectionState.Open || connection is WorkConnection) return null;
         state.MarkedBy = null;
+        // Others may go on with a connection that stays open.
+        if (SessionFence.On(connection) is { } session) return willClose ? session.RemoveAsync : null;
         FenceRow row = fence.Row(connection, Token);
         return row.Table.NeedsUnmark(Token, willClose) ? () => row.UnmarkAsync(Token, willClose) : null;
     }

@@ -13,6 +13,8 @@ internal sealed class VisitedDatabases
 
     public bool Contains(DbConnection connection) => _validUntil.GetValueOrDefault(PlaceOf(connection)) > Environment.TickCount64;
 
+    public bool HasFence(DbConnection connection) => _validUntil.GetValueOrDefault(PlaceOf(connection)) == long.MaxValue;
+
     public void Add(DbConnection connection, bool hasFence) =>
         _validUntil[PlaceOf(connection)] = hasFence ? long.MaxValue : Environment.TickCount64 + RecheckMilliseconds;
 

@@ -6,7 +6,10 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Raises the fence when leader work first opens a connection to a database, such as a tenant's own.</summary>
+/// <summary>
+/// Raises the fence when leader work first opens a connection to a database, such as a tenant's own. Gives a connection a
+/// <see cref="SessionFence"/>, unless EF Core opens it only for its own commands, which the other interceptors fence.
+/// </summary>
 internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterceptor
 {
     /// <summary>The latest context of each watched connection. The application may give one connection to many contexts.</summary>
@@ -41,19 +44,12 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
 
     public override void ConnectionOpened(DbConnection connection, ConnectionEndEventData eventData)
     {
-        if (OnOpened(eventData) is not { } leader) return;
-        if (leader.NeedsRaise(connection)) Synchronously.Run(() => RaiseOrCloseAsync(leader, connection, CancellationToken.None));
-        leader.State.MayHaveChangedSchema = HasSessionSetup(eventData.Context!);
+        if (FindPreparation(connection, eventData.Context, CancellationToken.None) is { } prepare) Synchronously.Run(prepare);
     }
 
-    public override async Task ConnectionOpenedAsync(
-        DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default)
-    {
-        CallerContext.Leave();
-        if (OnOpened(eventData) is not { } leader) return;
-        if (leader.NeedsRaise(connection)) await RaiseOrCloseAsync(leader, connection, cancellationToken);
-        leader.State.MayHaveChangedSchema = HasSessionSetup(eventData.Context!);
-    }
+    public override Task ConnectionOpenedAsync(
+        DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default) =>
+        FindPreparation(connection, eventData.Context, cancellationToken)?.Invoke() ?? Task.CompletedTask;
 
     public override InterceptionResult ConnectionClosing(
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
@@ -85,46 +81,54 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     /// <summary>EF Core has no event for the disposal of a transaction, but then closes the connection.</summary>
     private static void OnClosing(ConnectionEventData eventData)
     {
-        if (ContextState.Find(eventData.Context)?.Claim is { IsCurrent: false } claim && eventData.Connection.State == ConnectionState.Open)
-            claim.IsEnded = true;
+        if (ContextState.Find(eventData.Context) is not { } state) return;
+        state.IsKeptOpen = false;
+        if (state.Claim is { IsCurrent: false } claim && eventData.Connection.State == ConnectionState.Open) claim.IsEnded = true;
     }
 
     private static Func<Task>? FindUnmark(DbConnection connection, ConnectionEventData eventData) =>
         ContextState.Find(eventData.Context)?.MarkedBy?.FindUnmark(connection, willClose: true);
 
-    /// <summary>
-    /// Raises the fence on a new connection, and closes the connection if that fails. EF Core would neither close it, nor open it again.
-    /// </summary>
-    private static async Task RaiseOrCloseAsync(LeaderContext leader, DbConnection connection, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await leader.RaiseAsync(connection, cancellationToken);
-        }
-        catch
-        {
-            await connection.CloseAsync();
-            throw;
-        }
-    }
-
     /// <summary>Whether an interceptor of the application prepares each session, and so may choose a tenant's schema.</summary>
     public static bool HasSessionSetup(DbContext context) =>
         ContextFences.IsIntercepted<IDbConnectionInterceptor>(context, nameof(ConnectionOpened));
 
-    private LeaderContext? OnOpened(ConnectionEndEventData eventData)
+    /// <summary>Returns what must follow an opening by EF Core; null if there is nothing to do.</summary>
+    private Func<Task>? FindPreparation(DbConnection connection, DbContext? context, CancellationToken cancellationToken)
     {
-        if (fences.Find(eventData.Context) is not { } leader) return null;
-        leader.State.IsOpening = false;
-        leader.State.MayHaveChangedSchema = false;
-        return leader;
+        if (fences.Find(context) is not { State: var state } leader) return null;
+        state.IsKeptOpen |= state.StartingTransaction is null && !EntityFrameworkInternals.IsExecuting(context!);
+        state.IsOpening = false;
+        state.MayHaveChangedSchema = false;
+        bool needsRaise = leader.NeedsRaise(connection);
+        state.MayHaveChangedSchema = !needsRaise && HasSessionSetup(context!);
+        // SQLite lets Dapper write while a query of the context is open, and its fence costs no round trip.
+        bool needsFence = state.IsKeptOpen || Providers.Find(context!) is { Server: null };
+        return needsRaise || needsFence ? PrepareAsync : null;
+
+        async Task PrepareAsync()
+        {
+            CallerContext.Leave();
+            try
+            {
+                if (needsRaise) await leader.RaiseAsync(connection, cancellationToken);
+                state.MayHaveChangedSchema = HasSessionSetup(context!);
+                if (needsFence) await leader.FenceSessionAsync(connection, willRemove: true, cancellationToken);
+            }
+            catch
+            {
+                // EF Core would neither close the connection, nor open it again.
+                await connection.CloseAsync();
+                throw;
+            }
+        }
     }
 
     private void OnStateChange(DbConnection connection, StateChangeEventArgs change)
     {
         if (change.CurrentState != ConnectionState.Open || !_contexts.TryGetValue(connection, out DbContext? context)) return;
         if (HasNewUser(context)) ReopenCheck.Stop(connection);
-        if (FindUnlessDisposed(context) is not { } leader || Providers.Find(context) is not { } provider) return;
+        if (fences.FindUnlessDisposed(context) is not { } leader || Providers.Find(context) is not { } provider) return;
         if (leader.State.Claim is { LacksCommit: true, IsEnded: false } claim)
         {
             // The rest of the tick's statements would commit one by one.
@@ -134,10 +138,12 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
 
         if (leader.State.IsOpening || !provider.AllowsAsyncInOpenEvent) return;
         // This event has to block, so it does not repeat the host's raise.
-        if (leader.Fence.HasRaised(connection, leader.Token) || !leader.NeedsRaise(connection)) return;
+        bool needsRaise = !leader.Fence.HasRaised(connection, leader.Token) && leader.NeedsRaise(connection);
         try
         {
-            Synchronously.Run(() => leader.RaiseAsync(connection, CancellationToken.None));
+            if (needsRaise) Synchronously.Run(() => leader.RaiseAsync(connection, CancellationToken.None));
+            if (FencedConnection.Find(connection)?.IsOpeningFenced != true)
+                Synchronously.Run(() => leader.FenceSessionAsync(connection, willRemove: false, CancellationToken.None));
         }
         catch
         {
@@ -154,18 +160,5 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     {
         int lease = context.ContextId.Lease;
         return lease > 0 && Interlocked.Exchange(ref _leases.GetOrCreateValue(context).Value, lease) != lease;
-    }
-
-    /// <summary>Returns the context's fencing, or null if the context has been disposed of. A connection can outlive its context.</summary>
-    private LeaderContext? FindUnlessDisposed(DbContext context)
-    {
-        try
-        {
-            return fences.Find(context);
-        }
-        catch (ObjectDisposedException)
-        {
-            return null;
-        }
     }
 }

@@ -14,6 +14,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
 {
     private const string PublicMethod = nameof(FenceDatabaseFacadeExtensions.ExecuteFencedAsync);
 
+    private readonly bool _wasClosed = context.Database.GetDbConnection().State != ConnectionState.Open;
     private IDbContextTransaction? _transaction;
     private bool _hasSentCommit;
 
@@ -77,6 +78,14 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             await context.Database.UseTransactionAsync(null);
             await context.Database.CloseConnectionAsync();
         }
+
+        if (!_wasClosed || Row.Connection.State != ConnectionState.Open || SessionFence.On(Row.Connection) is not null) return;
+
+        // The work has called OpenConnection in the transaction, for which EF Core has no event.
+        leader.State.IsKeptOpen = true;
+        Task fencing = leader.FenceSessionAsync(Row.Connection, willRemove: true, CancellationToken.None);
+        await fencing.SuppressThrowing();
+        if (fencing.IsFaulted) await Row.Connection.CloseAsync();
     }
 
     private static async Task<T> ExecuteInStrategyAsync<T>(

@@ -1,3 +1,5 @@
+using System.Data;
+using System.Data.Common;
 using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -5,8 +7,8 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
-/// Applies the <see cref="WriteCheck"/> to contexts that a work creates without the container's options. They have none of
-/// our interceptors, so only EF Core's diagnostic events show their commands.
+/// Fences the sessions of contexts that a work uses without the container's options, and applies the <see cref="WriteCheck"/> to them.
+/// They have none of our interceptors, so only EF Core's diagnostic events show their connections and commands.
 /// </summary>
 internal sealed class UnregisteredContexts : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
 {
@@ -19,15 +21,20 @@ internal sealed class UnregisteredContexts : IObserver<DiagnosticListener>, IObs
     public void OnNext(DiagnosticListener value)
     {
         // A pooled context remembers a "no" for a second, so this must not depend on the caller.
-        if (value.Name == DbLoggerCategory.Name) value.Subscribe(this, name => name == RelationalEventId.CommandExecuting.Name);
+        if (value.Name == DbLoggerCategory.Name) value.Subscribe(this, IsWanted);
     }
 
     /// <summary>It also receives the events that other subscribers have asked for.</summary>
     public void OnNext(KeyValuePair<string, object?> value)
     {
-        if (!IsCommandOfWork(value.Key) || value.Value is not CommandEventData { Context: { } context } eventData) return;
-        if (ContextFences.Of(context) is null && WriteCheck.For(eventData.Command, eventData, leader: null) is { } check)
+        if (!IsWanted(value.Key) || RunContext.Current?.Services?.HasBinding != true) return;
+        if (value.Value is not DbContextEventData { Context: { } context } || ContextFences.Of(context) is not null) return;
+        if (value.Value is CommandEventData eventData && WriteCheck.For(eventData.Command, eventData, leader: null) is { } check)
             Synchronously.Run(() => check.RunAsync(CancellationToken.None));
+        DbConnection? connection = (value.Value as ConnectionCreatedEventData)?.Connection
+            ?? (value.Value as ConnectionEventData)?.Connection;
+        connection?.StateChange -= OnStateChange;
+        connection?.StateChange += OnStateChange;
     }
 
     public void OnCompleted()
@@ -38,6 +45,30 @@ internal sealed class UnregisteredContexts : IObserver<DiagnosticListener>, IObs
     {
     }
 
-    private static bool IsCommandOfWork(string name) => name == RelationalEventId.CommandExecuting.Name
-        && Leadership.Current is { } leadership && WorkServices.Of(leadership.Token)?.HasBinding == true;
+    /// <summary>The run of the calling code, if it has contexts, and its writes need a fence.</summary>
+    private static RunContext? Caller => RunContext.Current is { Services.HasBinding: true } run && !RunFlow.IsExempt ? run : null;
+
+    /// <summary>Dapper opens a connection without an event of EF Core, and a pooled context has created its own earlier.</summary>
+    private static bool IsWanted(string name) => name == RelationalEventId.CommandExecuting.Name
+        || name == RelationalEventId.ConnectionCreated.Name || name == RelationalEventId.ConnectionOpening.Name;
+
+    private static void OnStateChange(object sender, StateChangeEventArgs change)
+    {
+        DbConnection connection = (DbConnection)sender;
+        if (change.CurrentState != ConnectionState.Open || Caller is not { Token: var token } run) return;
+        SqlProvider? provider = SqlProviders.All.FirstOrDefault(each => each.MatchesConnection(connection.GetType().Name));
+        if (provider is null || provider.IsExperimental || (provider.Enlists && SessionFence.IsInScope)) return;
+        if (FencedConnection.Find(connection) is { IsOpeningFenced: true } or { Working: not null }) return;
+        if (FencedContexts.Of(run.Services!)?.FenceAt(connection, provider, token) is not { } fence) return;
+        try
+        {
+            Synchronously.Run(() => SessionFence.AddAsync(
+                fence.Row(connection, token), run, () => Caller?.Token == token, willRemove: false, CancellationToken.None));
+        }
+        catch
+        {
+            provider.UndoOpen(connection);
+            throw;
+        }
+    }
 }

@@ -46,7 +46,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
             return new(command, eventData, () => atomic.OnWriteBeside($"a {name}"), onRead: null);
         bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal)
             && command.CommandText.Contains($"'{Uri.EscapeDataString(token.Scope)}'", StringComparison.Ordinal);
-        if (leader is null && transaction is null && !hasCondition)
+        if (leader is null && transaction is null && !hasCondition && SessionFence.On(command.Connection!) is null)
         {
             WorkServices? host = WorkServices.Of(token);
             return host is null ? null : new(command, eventData, () => WarnOfUnfenced(name, host), onRead);
@@ -87,8 +87,9 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
 
     private static void WarnOfUnfenced(string name, WorkServices host) => host.Unprotected.Warn(
         (typeof(DbContext), name),
-        $"its work writes with an instance of {name} that is not fenced, so a former leader's write can land. Get it from AddDbContext. "
-        + "Tenure fences it if its connection string names the same server and database, with the same spelling. For another "
+        $"its work writes with an instance of {name} that is not fenced, so a former leader's write can land. "
+        + "Tenure fences it if its connection string names the same server and database, with the same spelling. Behind a pooler "
+        + "or in a TransactionScope, it must also come from AddDbContext. For another "
         + $"database, add FenceDbContext<{name}>() to the election. If the write needs no fence, use ExecuteUnfencedAsync");
 
     /// <summary>

@@ -138,6 +138,9 @@ public sealed partial class Leadership : IAsyncDisposable
     /// <summary>Puts this leadership under a registration with another name. Call it at most once, before the first raise.</summary>
     internal void Admit(TokenOrigin origin) => Token.SetOrigin(origin);
 
+    /// <summary>Registers a callback of the library, which does not count as a read of <see cref="Lost"/>.</summary>
+    internal void WhenLost(Action callback) => _lost.Token.UnsafeRegister(_ => callback(), state: null);
+
     internal void Extend(MonotonicTime deadline) => Volatile.Write(ref _deadline, deadline.Ticks);
 
     /// <summary>

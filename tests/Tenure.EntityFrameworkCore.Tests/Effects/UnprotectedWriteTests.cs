@@ -22,7 +22,7 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
         { "another module", "Accounting outside" },
         { "another spelling", "Accounting that is not fenced" },
         { "another spelling's thread", "Accounting that is not fenced" },
-        { "new", "Billing that is not fenced" },
+        { "new", "Billing outside" },
     };
 
     [SkippableTheory]

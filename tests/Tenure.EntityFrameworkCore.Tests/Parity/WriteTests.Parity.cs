@@ -19,7 +19,7 @@ public abstract partial class WriteTests<TDatabase>
         foreach (Operation row in rows)
         {
             current = row;
-            string fenced = await leader.InWork(() => TraceAsync(leader.WorkServices, row));
+            string fenced = await TraceAsync(() => leader.InWork(() => RunAsync(leader.WorkServices, row)));
             if (row.Refusal is { } fix && row.IsRefusedBy(kind))
             {
                 bool isRefused = Throws(fenced) && IsUntouched(fenced) && leader.Problems.Contains(fix, StringComparison.Ordinal);
@@ -27,7 +27,7 @@ public abstract partial class WriteTests<TDatabase>
                 continue;
             }
 
-            string expected = await TraceAsync(plain, row);
+            string expected = await TraceAsync(() => RunAsync(plain, row));
             if (fenced != expected || (row.WorksOn is not null && Throws(expected))) wrong.Add($"{row.Name}: {fenced}, but {expected}");
         }
 
@@ -35,7 +35,7 @@ public abstract partial class WriteTests<TDatabase>
         foreach (Operation row in rows)
         {
             current = row;
-            string stale = await leader.InWork(() => TraceAsync(leader.WorkServices, row));
+            string stale = await TraceAsync(() => leader.InWork(() => RunAsync(leader.WorkServices, row)));
             if (!IsUntouched(stale)) wrong.Add($"{row.Name}, as a former leader: {stale}");
         }
 
@@ -52,14 +52,16 @@ public abstract partial class WriteTests<TDatabase>
 
     private static bool IsUntouched(string trace) => trace.EndsWith(Untouched, StringComparison.Ordinal);
 
-    private async Task<string> TraceAsync(IServiceProvider services, Operation row)
+    private static async Task<object?> RunAsync(IServiceProvider services, Operation row)
+    {
+        await using AsyncServiceScope scope = services.CreateAsyncScope();
+        return await row.RunAsync(scope.ServiceProvider.GetRequiredService<Shop>());
+    }
+
+    private async Task<string> TraceAsync(Func<Task<object?>> run)
     {
         object? result = null;
-        Exception? error = await Record.ExceptionAsync(async () =>
-        {
-            await using AsyncServiceScope scope = services.CreateAsyncScope();
-            result = await row.RunAsync(scope.ServiceProvider.GetRequiredService<Shop>());
-        });
+        Exception? error = await Record.ExceptionAsync(async () => result = await run());
         string outcome = error is null ? $"returns {result}" : $"throws {error.GetBaseException().Message}";
         string trace = $"{outcome} and leaves {string.Join(',', await database.ReadAsync())}";
         if (!IsUntouched(trace)) await database.ResetAsync();

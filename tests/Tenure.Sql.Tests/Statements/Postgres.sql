@@ -198,6 +198,9 @@ SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', 
 INSERT INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0) ON CONFLICT (scope) DO NOTHING;
 COMMIT
 
+-- PostgresFenceTable AfterMark
+;SELECT set_config('synchronous_commit', 'off', true)
+
 -- PostgresFenceTable CannotRaise
 SELECT current_setting('transaction_read_only') = 'on' OR NULLIF(to_regclass('the_name') IS NULL, true)
     OR EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = to_regclass('the_name'))
@@ -349,6 +352,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND holder.pid <> pg_back
     WHERE session.pid = holder.pid AND actor.rolname = session_user AND (NOT owner.rolsuper OR actor.rolsuper)
         AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))))
 GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::integer::oid)
+
+-- PostgresFenceTable UnmarkSession
+SELECT pg_advisory_unlock_shared(hashtext(fence.tableoid || '.' || fence.scope), (@number % 2147483647)::integer) FROM the_name AS fence WHERE scope = @scope
 
 -- PostgresGuards BeginBypass
 SET LOCAL tenure.bypass = on;

@@ -46,6 +46,34 @@ internal sealed partial class FenceRow
         }
     }
 
+    /// <summary>Marks the session outside a transaction. Returns whether the row has this token.</summary>
+    /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
+    public async Task<bool> MarkAsync(FencingToken token, CancellationToken cancellationToken)
+    {
+        string statement = table.OnMarking(connection) + table.MarkSession + table.AfterMark;
+        await using DbCommand command = Command(statement, transaction: null, token);
+        FenceStatus status = (await ReadAsync(command, cancellationToken)).Status;
+        table.OnMarked(connection, token);
+        return Has(token, status);
+    }
+
+    /// <summary>Undoes <see cref="MarkAsync"/> before the connection closes. Returns whether the server has confirmed that.</summary>
+    public async Task<bool> UnmarkSessionAsync(FencingToken token)
+    {
+        RunFlow.Exempt();
+        await UnmarkAsync(token, willClose: true);
+        if (table.UnmarkSession is not { } statement) return false;
+        try
+        {
+            await using DbCommand command = Command(statement, transaction: null, token);
+            return await command.ExecuteScalarAsync() is true;
+        }
+        catch (Exception exception) when (exception is DbException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Runs a step that fails if the transaction of this public method was aborted or has ended.</summary>
     public async Task RequireIntactAsync(string method, Func<Task> step)
     {

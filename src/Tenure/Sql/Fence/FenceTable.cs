@@ -177,6 +177,12 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// </summary>
     public virtual string? MarkSession => null;
 
+    /// <summary>May follow <see cref="MarkSession"/> in its command, if that is certain to run outside a transaction.</summary>
+    public virtual string? AfterMark => null;
+
+    /// <summary>Undoes <see cref="MarkSession"/>, and selects true. Null if <see cref="Unmark"/> does that.</summary>
+    public virtual string? UnmarkSession => null;
+
     /// <summary>Removes the marks that outlast a transaction, and may select 0 if it has not found them; null if there are none.</summary>
     public virtual string? Unmark => null;
 
@@ -226,6 +232,10 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// <param name="token">The marks' token.</param>
     /// <param name="willClose">Whether the connection is closed before it serves anybody else.</param>
     public virtual bool NeedsUnmark(FencingToken token, bool willClose) => token.Origin is not null && Unmark is not null;
+
+    public virtual void OnMarked(DbConnection connection, FencingToken token)
+    {
+    }
 
     public virtual void OnUnmarked(DbConnection connection, FencingToken token)
     {

@@ -20,6 +20,12 @@ internal sealed class FencedConnection
     /// <summary>What happens if it is opened again.</summary>
     public ReopenCheck? Reopening { get; set; }
 
+    /// <summary>What fences all its commands, until it is closed.</summary>
+    public SessionFence? Fenced { get; set; }
+
+    /// <summary>Whether the fence itself opens it, for a transaction that checks the token.</summary>
+    public bool IsOpeningFenced { get; private set; }
+
     /// <summary>The session of its latest fenced transaction, until it is closed.</summary>
     public FencedSession? Session { private get; set; }
 
@@ -31,12 +37,33 @@ internal sealed class FencedConnection
 
     public static FencedConnection Of(DbConnection connection) => States.GetValue(connection, static each => new(each));
 
+    /// <summary>Opens a connection without a check. The caller begins a fenced transaction, or closes it again.</summary>
+    public static async Task OpenAsync(DbConnection connection, CancellationToken cancellationToken)
+    {
+        FencedConnection state = Of(connection);
+        state.IsOpeningFenced = true;
+        try
+        {
+            await connection.OpenAsync(cancellationToken);
+        }
+        finally
+        {
+            state.IsOpeningFenced = false;
+        }
+    }
+
     /// <summary>A command may still name the transaction of a session that has ended.</summary>
     private void OnStateChange(object sender, StateChangeEventArgs change)
     {
         FencedSession? session = Session;
         Session = null;
-        if (change.CurrentState == ConnectionState.Open) Checked = null;
-        else session?.OnClosed();
+        if (change.CurrentState == ConnectionState.Open)
+        {
+            Checked = null;
+            return;
+        }
+
+        Fenced = null;
+        session?.OnClosed();
     }
 }

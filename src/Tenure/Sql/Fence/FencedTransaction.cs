@@ -101,7 +101,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     {
         if (connection.State == ConnectionState.Broken) await connection.CloseAsync();
         _wasClosed = connection.State == ConnectionState.Closed;
-        if (_wasClosed) await ReopenCheck.OpenAsync(connection, cancellationToken);
+        if (_wasClosed) await FencedConnection.OpenAsync(connection, cancellationToken);
         return await BeginFencedAsync(cancellationToken);
     }
 
@@ -119,6 +119,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         await Rollback.OrCloseAsync(_transaction, connection);
         if (_isMarked) await Row.UnmarkAsync(token, WillClose);
         if (_wasClosed) await connection.CloseAsync();
+        else if (_transaction is not null && SessionFence.On(connection) is { } session) await session.RenewAsync();
     }
 
     protected async Task<DbTransaction?> BeginFencedAsync(CancellationToken cancellationToken)

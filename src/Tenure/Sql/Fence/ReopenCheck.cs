@@ -53,9 +53,6 @@ internal sealed class ReopenCheck
     /// <summary>Whether a fenced transaction has taken the place of the read-only one.</summary>
     private bool _wasReadOnly;
 
-    /// <summary>Whether the fence itself opens the connection, for a transaction that checks the token.</summary>
-    private bool _isOpeningFenced;
-
     private ReopenCheck(DbTransaction transaction, FenceRow row, FencingToken token, TransactionKind kind, Func<bool>? isHeld)
     {
         _connection = row.Connection;
@@ -131,21 +128,6 @@ internal sealed class ReopenCheck
         connection.StateChange -= check.OnStateChange;
     }
 
-    /// <summary>Opens a connection without a check. The caller begins a fenced transaction, or closes it again.</summary>
-    public static async Task OpenAsync(DbConnection connection, CancellationToken cancellationToken)
-    {
-        ReopenCheck? check = Find(connection);
-        check?._isOpeningFenced = true;
-        try
-        {
-            await connection.OpenAsync(cancellationToken);
-        }
-        finally
-        {
-            check?._isOpeningFenced = false;
-        }
-    }
-
     /// <summary>Lets a later leadership use a connection that an earlier one has lost.</summary>
     public static async Task HandOverAsync(DbConnection connection, FencingToken token)
     {
@@ -202,7 +184,7 @@ internal sealed class ReopenCheck
 
         if (_leadership is null) _isFlowKnown |= IsOwnFlow;
         if (isOpen) _isReadOnly = _wasReadOnly = false;
-        if (!isOpen || _isOpeningFenced || IsHandedOn) return;
+        if (!isOpen || FencedConnection.Of(_connection).IsOpeningFenced || IsHandedOn) return;
         try
         {
             if (_row.Provider.IsMultiplexed(_connection))

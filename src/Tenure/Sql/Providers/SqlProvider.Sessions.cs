@@ -59,9 +59,18 @@ internal abstract partial class SqlProvider
         Task.FromResult(false);
 
     /// <summary>Keeps a session that the next leader may end out of a pool that would not notice that.</summary>
-    public virtual void ExcludeFromPool(DbConnection connection)
-    {
-    }
+    /// <returns>A call that undoes this, if anything was done.</returns>
+    public virtual Action? ExcludeFromPool(DbConnection connection) => null;
+
+    /// <summary>Whether the pool of <see cref="ExcludeFromPool"/> removes a session's marks before its next user's first command.</summary>
+    public virtual bool UnmarksWhenLending(DbConnection connection) => false;
+
+    /// <summary>Without sessions: asks before each commit until the connection is closed. Returns false if the driver cannot.</summary>
+    /// <remarks>An exception also refuses the commit.</remarks>
+    public virtual bool TryCheckCommits(DbConnection connection, Func<bool> mayCommit) => false;
+
+    /// <summary>Returns a closed connection that can read during such a check; null if the commit locks out readers.</summary>
+    public virtual DbConnection? CopyBesideCommit(DbConnection connection) => null;
 
     /// <summary>Closes the idle sessions of the connection's pool, and the others when they return. Each driver has this method.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the method, the pool closes them later.")]

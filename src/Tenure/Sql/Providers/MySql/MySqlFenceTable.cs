@@ -167,9 +167,13 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
 
     public override void Show(DbConnection connection, DbTransaction? transaction, FencingToken token)
     {
-        if (!PoolKeepsMarks) return;
-        if (transaction is null) MySqlSession.OnCondition(connection);
-        else MySqlSession.Of(connection)?.OnMarked(MarksOf(token));
+        if (transaction is not null) OnMarked(connection, token);
+        else if (PoolKeepsMarks) MySqlSession.OnCondition(connection);
+    }
+
+    public override void OnMarked(DbConnection connection, FencingToken token)
+    {
+        if (PoolKeepsMarks) MySqlSession.Of(connection)?.OnMarked(MarksOf(token));
     }
 
     /// <remarks>A pool that resets its sessions saves the round trip.</remarks>

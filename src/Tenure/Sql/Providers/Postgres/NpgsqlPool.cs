@@ -29,11 +29,17 @@ internal static class NpgsqlPool
     /// Keeps a marked session out of the pool. The next leader would end it there, and Npgsql would hand it out unchecked, so one
     /// statement of a request would fail. The public API can only clear a whole pool.
     /// </summary>
-    public static void Exclude(DbConnection connection)
+    /// <returns>A call that undoes this.</returns>
+    public static Action? Exclude(DbConnection connection)
     {
-        if (Session?.DeclaringType == connection.GetType() && Session.GetValue(connection) is { } session)
-            ClearCounter?.SetValue(session, -1);
+        if (Session?.DeclaringType != connection.GetType() || Session.GetValue(connection) is not { } session) return null;
+        object? usual = ClearCounter?.GetValue(session);
+        ClearCounter?.SetValue(session, -1);
+        return () => ClearCounter?.SetValue(session, usual);
     }
+
+    public static bool Resets(DbConnection connection) => Read(connection, "Settings") is DbConnectionStringBuilder settings
+        && settings["No Reset On Close"] is false;
 
     /// <summary>Each of several hosts has its own pool, with its own types.</summary>
     private static object[] PoolsOf(DbConnection connection) => Read(connection, "NpgsqlDataSource") is { } source

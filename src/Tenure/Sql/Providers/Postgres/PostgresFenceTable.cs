@@ -98,6 +98,12 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
         FROM {Name} AS fence WHERE scope = @scope FOR SHARE
         """;
 
+    /// <remarks>A row lock is logged, so the mark's commit would wait for the disk and the standbys.</remarks>
+    public override string AfterMark => ";SELECT set_config('synchronous_commit', 'off', true)";
+
+    public override string UnmarkSession =>
+        $"SELECT pg_advisory_unlock_shared({SessionKey}, {SessionNumber}) FROM {Name} AS fence WHERE scope = @scope";
+
     public override string Stragglers => $"""
         SELECT holder.pid FROM {Name} AS fence JOIN pg_locks AS holder
             ON holder.locktype = 'advisory' AND holder.objsubid = 2 AND holder.classid = {SessionKey}::oid

@@ -152,7 +152,9 @@ internal sealed class PostgresProvider : SqlProvider
         return !await PostgresPooler.KeepsSessionAsync(connection, open, lost);
     }
 
-    public override void ExcludeFromPool(DbConnection connection) => NpgsqlPool.Exclude(connection);
+    public override Action? ExcludeFromPool(DbConnection connection) => NpgsqlPool.Exclude(connection);
+
+    public override bool UnmarksWhenLending(DbConnection connection) => NpgsqlPool.Resets(connection);
 
     public override void ClearPool(DbConnection connection) => NpgsqlPool.Clear(connection);
 

@@ -105,6 +105,17 @@ internal sealed class SqliteProvider : SqlProvider
         return copy;
     }
 
+    public override bool TryCheckCommits(DbConnection connection, Func<bool> mayCommit) =>
+        SqliteSession.TryCheckCommits(connection, mayCommit);
+
+    /// <remarks>Only a write-ahead log admits readers during a commit, and none that shares the writer's cache.</remarks>
+    public override DbConnection? CopyBesideCommit(DbConnection connection)
+    {
+        DbConnection? copy = File.Exists($"{connection.DataSource}-wal") ? Copy(connection) : null;
+        copy?.ConnectionString += ";Cache=Private";
+        return copy;
+    }
+
     private static bool MentionsAny(DbException exception, params string[] texts) =>
         texts.Any(text => exception.Message.Contains(text, StringComparison.Ordinal));
 }

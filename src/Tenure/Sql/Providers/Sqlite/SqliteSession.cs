@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 
 namespace Tenure;
 
-/// <summary>The token that a native connection of Microsoft.Data.Sqlite shows to the guards.</summary>
+/// <summary>The token that a native connection of Microsoft.Data.Sqlite shows to the guards, and the check of its commits.</summary>
 /// <remarks>
 /// A trigger can learn about its connection only from a function, and an unknown function would give other programs an
 /// obscure error. So the connection overrides the built-in <c>char()</c> without arguments, which otherwise returns an empty
@@ -32,6 +32,8 @@ internal sealed class SqliteSession
     private static readonly MethodInfo? SetResult = Type.GetType("SQLitePCL.raw, SQLitePCLRaw.core")?.GetMethod(
         "sqlite3_result_text", [Type.GetType("SQLitePCL.sqlite3_context, SQLitePCLRaw.core")!, typeof(string)]);
 
+    private static readonly MethodInfo? SetCommitHook = Type.GetType("SQLitePCL.raw, SQLitePCLRaw.core")?.GetMethod("sqlite3_commit_hook");
+
     private static readonly ConditionalWeakTable<object, SqliteSession> ByHandle = [];
 
     /// <summary>The native connection keeps this object alive, and must not keep a leaked connection from being collected.</summary>
@@ -44,18 +46,43 @@ internal sealed class SqliteSession
         Action<object, object, object> function = Evaluate;
         Delegate callback = function.Method.CreateDelegate(CreateFunction!.GetParameters()[^1].ParameterType, this);
         CreateFunction.Invoke(null, [handle, Function, 0, Innocuous, null, callback]);
+        Func<object, int> hook = OnCommitting;
+        SetCommitHook?.Invoke(null, [handle, hook.Method.CreateDelegate(SetCommitHook.GetParameters()[1].ParameterType, this), null]);
     }
 
     /// <summary>
     /// Shows a token until the transaction ends or, without one, until the connection is closed. Other drivers show nothing, so
     /// guards refuse them.
     /// </summary>
-    public static void Show(DbConnection connection, DbTransaction? transaction, FencingToken token)
+    public static void Show(DbConnection connection, DbTransaction? transaction, FencingToken token) =>
+        Find(connection)?.Set(transaction, token);
+
+    /// <inheritdoc cref="SqlProvider.TryCheckCommits"/>
+    public static bool TryCheckCommits(DbConnection connection, Func<bool> mayCommit)
     {
-        if (Handle?.DeclaringType!.IsInstanceOfType(connection) != true || CreateFunction is null) return;
+        if (SetCommitHook is null || Find(connection) is not { } shown) return false;
+        shown.CheckCommits(mayCommit);
+        return true;
+    }
+
+    private static Shown? Find(DbConnection connection)
+    {
+        if (Handle?.DeclaringType!.IsInstanceOfType(connection) != true || CreateFunction is null) return null;
         Features state = FencedConnection.Of(connection).Features;
-        Shown shown = state.Find<Shown>() ?? state.GetOrAdd(new Shown(connection));
-        shown.Set(transaction, token);
+        return state.Find<Shown>() ?? state.GetOrAdd(new Shown(connection));
+    }
+
+    /// <summary>Any result but 0 turns the commit into a rollback. An exception in a native callback would end the process.</summary>
+    private int OnCommitting(object state)
+    {
+        try
+        {
+            return _shown.TryGetTarget(out Shown? shown) && !shown.MayCommit(_handle.Target) ? 1 : 0;
+        }
+        catch (Exception)
+        {
+            return 1;
+        }
     }
 
     private void Evaluate(object context, object state, object arguments) =>
@@ -67,6 +94,7 @@ internal sealed class SqliteSession
         private readonly DbConnection _connection;
         private DbTransaction? _transaction;
         private string _text = "";
+        private Func<bool>? _mayCommit;
 
         public Shown(DbConnection connection)
         {
@@ -74,7 +102,7 @@ internal sealed class SqliteSession
             connection.StateChange += (_, change) =>
             {
                 if (change.CurrentState == ConnectionState.Open) Attach();
-                else (_transaction, _text) = (null, "");
+                else (_transaction, _text, _mayCommit) = (null, "", null);
             };
         }
 
@@ -86,13 +114,21 @@ internal sealed class SqliteSession
             if (_connection.State == ConnectionState.Open) Attach();
         }
 
+        public void CheckCommits(Func<bool> mayCommit)
+        {
+            _mayCommit = mayCommit;
+            Attach();
+        }
+
+        public bool MayCommit(object? handle) => _mayCommit is not { } check || Handle!.GetValue(_connection) != handle || check();
+
         /// <summary>The connection object may have another native connection by now.</summary>
         public string TextFor(object? handle) =>
             Handle!.GetValue(_connection) == handle && _transaction is not { Connection: null } ? _text : "";
 
         private void Attach()
         {
-            if (_text.Length == 0 || Handle!.GetValue(_connection) is not { } handle) return;
+            if ((_text.Length == 0 && _mayCommit is null) || Handle!.GetValue(_connection) is not { } handle) return;
             ByHandle.GetOrAdd(handle, key => new SqliteSession(key))._shown.SetTarget(this);
         }
     }
