@@ -93,11 +93,11 @@ public sealed partial class DependencyTests
             host => host.ConfigureContainer(new AutofacServiceProviderFactory()));
         await using Autofac.ILifetimeScope scope = leader.WorkServices.GetAutofacRoot().BeginLifetimeScope();
         Shop ofAutofac = leader.InWork(() => Autofac.ResolutionExtensions.Resolve<Shop>(scope));
-        await leader.InWork(() => ofAutofac.AddOrderAsync("leader"));
+        await ofAutofac.AddOrderAsync("leader");
 
         await leader.SupersedeAsync();
 
-        await Should.ThrowAsync<FenceRefusedException>(() => leader.InWork(() => ofAutofac.AddOrderAsync("stale")));
+        await Should.ThrowAsync<FenceRefusedException>(() => ofAutofac.AddOrderAsync("stale"));
         await Should.ThrowAsync<FenceRefusedException>(() => leader.WorkServices.GetRequiredService<Shop>().AddOrderAsync("stale"));
     }
 

@@ -35,7 +35,7 @@ public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<S
     }
 
     [Fact]
-    public async Task The_applications_own_pool_is_fenced_if_it_is_registered_and_else_reported()
+    public async Task The_applications_own_pool_is_fenced_if_it_is_registered()
     {
         await using Leader leader = await StartAsync(election => election.FenceDbContext<Warehouse>().Services
             .AddDbContextFactory<Warehouse>(Configure).AddSingleton<IDbContextFactory<Warehouse>>(CreatePool));
@@ -48,27 +48,21 @@ public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<S
         }
 
         leader.Warnings.ShouldBeEmpty();
-        await using Warehouse ofUnknownPool = CreatePool(leader.WorkServices).CreateDbContext();
-        leader.Warnings.ShouldHaveSingleItem().ShouldContain("IDbContextFactory");
 
         static PooledDbContextFactory<Warehouse> CreatePool(IServiceProvider services) =>
             new(services.GetRequiredService<DbContextOptions<Warehouse>>());
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_scope_that_a_factorys_context_opens_is_fenced_and_that_of_a_pool_is_reported(bool isPooled)
+    [Fact]
+    public async Task A_scope_that_a_factorys_context_opens_is_fenced()
     {
-        await using Leader leader = await StartAsync(election => _ = isPooled
-            ? election.FenceDbContext<Publishing>().Services.AddPooledDbContextFactory<Publishing>(Configure)
-            : election.FenceDbContext<Publishing>().Services.AddDbContextFactory<Publishing>(Configure));
+        await using Leader leader =
+            await StartAsync(election => election.FenceDbContext<Publishing>().Services.AddDbContextFactory<Publishing>(Configure));
         await using Publishing context = leader.WorkServices.GetRequiredService<IDbContextFactory<Publishing>>().CreateDbContext();
         await using AsyncServiceScope handler = context.Scopes.CreateAsyncScope();
         await leader.SupersedeAsync();
 
-        if (isPooled) leader.Warnings.ShouldHaveSingleItem().ShouldContain("gives Publishing a IServiceScopeFactory");
-        else await Should.ThrowAsync<FenceRefusedException>(() => WriteAsync<Shop>(handler.ServiceProvider));
+        await Should.ThrowAsync<FenceRefusedException>(() => WriteAsync<Shop>(handler.ServiceProvider));
     }
 
     [Fact]

@@ -174,7 +174,7 @@ public sealed class RegistrationTests(SqliteDatabase database) : IClassFixture<S
         await RunAsync(second, () => leader.InRequestAsync(shop => shop.AddOrderAsync("second")));
         await RunAsync(unfenced, () => leader.InRequestAsync(shop => shop.AddOrderAsync("unfenced")));
         // The former leader must not borrow the valid token of another election's context.
-        await Should.ThrowAsync<InvalidOperationException>(
+        await Should.ThrowAsync<FenceRefusedException>(
             () => RunAsync(second, () => leader.InRequestAsync(shop => leader.InWork(() => shop.AddOrderAsync("stale")))));
 
         (await database.ReadAsync()).ShouldBe(["seed", "second", "unfenced"]);

@@ -47,11 +47,10 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
     /// <summary>Ties a context from the application's own factory or pool, which no hook has seen.</summary>
     private static DbContext Inspect(DbContext context, bool mayBeShared)
     {
+        if (!mayBeShared && ContextState.Find(context) is null) ContextOwnership.OnCreated(context, context.ContextId);
         // Dapper may use a connection that exists already, before any event of EF Core.
         if (AtomicTransaction.Of(RunContext.Current?.Effect) is not null && EntityFrameworkInternals.MayHaveConnection(context))
             Participant.Join(ContextFences.Of(context), context);
-        if (!mayBeShared && ContextState.Find(context) is null or { Owner: null, Participant: null })
-            ContextOwnership.OnCreated(context, context.ContextId);
         return context;
     }
 

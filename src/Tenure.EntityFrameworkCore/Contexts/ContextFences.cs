@@ -21,6 +21,8 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
         new CommandFence(this),
     ];
 
+    private Predicate<RunContext> Fences => field ??= run => FenceOf(run) is not null;
+
     /// <summary>Returns null if the context lacks the container's options.</summary>
     public static ContextFences? Of(DbContext context) => InterceptorsOf(context).OfType<CommandFence>().FirstOrDefault()?.Fences;
 
@@ -30,11 +32,11 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
         if (context is null) return null;
         ContextState? state = ContextState.Find(context);
         if (state is { IsUnfenced: true } or { Participant: not null }) return null;
-        RunContext? run = IfFencing(RunContext.Of(IfFencing(state?.Owner)));
+        RunContext? run = (state?.Origin ?? default).Find(Fences);
         if (run is null || Providers.IsInMemory(context.Database)) return null;
 
-        state ??= ContextState.Create(context, context.ContextId, owner: null);
-        return new LeaderContext(context, state, this, FenceOf(run)!, run, IfFencing(RunContext.Current)?.Leadership);
+        state ??= ContextState.Create(context, context.ContextId);
+        return new LeaderContext(context, state, this, FenceOf(run)!, run, default(RunOrigin).Find(Fences)?.Leadership);
     }
 
     /// <summary>Also returns null if the context has been disposed of. A connection can outlive its context.</summary>
@@ -64,8 +66,6 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
         static bool Handles(Type type, string name) =>
             type.GetMember(name) is not [var only] || only.DeclaringType!.Assembly != typeof(TInterceptor).Assembly;
     }
-
-    private RunContext? IfFencing(RunContext? run) => run is not null && FenceOf(run) is not null ? run : null;
 
     private SqlFence? FenceOf(RunContext run) => SqlFence.FindFor(run.Token, ofElection);
 }

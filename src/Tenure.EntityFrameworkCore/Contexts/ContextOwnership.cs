@@ -5,8 +5,8 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
-/// Notes each context that is created in a run. One that the run's own scope creates is tied to it, and so stays fenced on threads
-/// to which <see cref="Leadership.Current"/> does not flow.
+/// Notes the run in which each context is created. The context then stays fenced on threads to which
+/// <see cref="Leadership.Current"/> does not flow.
 /// </summary>
 internal static class ContextOwnership
 {
@@ -38,6 +38,6 @@ internal static class ContextOwnership
         RunContext? run = RunContext.Current;
         if (run is null && context is not HookSelfTest.Probe) return null;
         RetryCheck.OnCreated(context, lease, run?.Effect);
-        return ContextState.Create(context, lease, RunFlow.Resolving);
+        return ContextState.Create(context, lease, RunOrigin.Here);
     }
 }

@@ -15,18 +15,17 @@ internal sealed class ContextState
 
     private readonly DbContextId _lease;
 
-    private ContextState(DbContextId lease, RunContext? owner)
+    private ContextState(DbContextId lease, RunOrigin origin)
     {
         _lease = lease;
-        Owner = owner;
-        Creator = owner is null ? null : (RunFlow.Replaced ?? owner).Leadership;
+        Origin = origin;
+        Creator = origin.IsOfScope ? (RunFlow.Replaced ?? origin.Run)?.Leadership : null;
     }
 
-    /// <summary>The run whose scope has created the context, or null if anybody else has.</summary>
-    public RunContext? Owner { get; }
+    public RunOrigin Origin { get; }
 
     /// <summary>
-    /// The leadership of the thread that created the context. It is not the owner's in a callback of a shared client that
+    /// The leadership of the thread that created the context. It is not the origin's in a callback of a shared client that
     /// another work has started.
     /// </summary>
     public Leadership? Creator { get; }
@@ -93,11 +92,11 @@ internal sealed class ContextState
         context is not null && States.TryGetValue(context, out ContextState? state) && state._lease == context.ContextId ? state : null;
 
     /// <summary>Returns the run for which the context works now, if any.</summary>
-    public static RunContext? RunOf(DbContext? context) => RunContext.Of(Find(context)?.Owner);
+    public static RunContext? RunOf(DbContext? context) => (Find(context)?.Origin ?? default).Find();
 
-    public static ContextState Create(DbContext context, DbContextId lease, RunContext? owner)
+    public static ContextState Create(DbContext context, DbContextId lease, RunOrigin origin = default)
     {
-        ContextState state = new(lease, owner);
+        ContextState state = new(lease, origin);
         States.AddOrUpdate(context, state);
         return state;
     }

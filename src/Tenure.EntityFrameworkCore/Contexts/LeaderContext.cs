@@ -191,7 +191,7 @@ internal sealed partial class LeaderContext(
     /// Whether the context still belongs to this leadership. After a lost transaction, the fence checks each reopening. That must end
     /// when a pool hands the context on.
     /// </summary>
-    private bool IsHeld() => ContextState.Find(context) == state && RunContext.Of(state.Owner) == run;
+    private bool IsHeld() => ContextState.Find(context) == state && state.Origin.Find() == run;
 
     private InvalidOperationException TransactionEnded() => Refuse(
         $"{Name} cannot write: its transaction has ended, or its connection was lost. "

@@ -23,7 +23,7 @@ internal sealed record Leftovers(object[] Dirty, bool IsInDoubt)
     public static void Report(DbContext context, ContextState state)
     {
         if (state.Leftovers?.AreTrackedBy(context) != true) return;
-        if (RunContext.Of(state.Owner)?.Token is not { } token || WorkServices.Of(token) is not { } host) return;
+        if (state.Origin.Find()?.Token is not { } token || WorkServices.Of(token) is not { } host) return;
         string problem = $"its work saves a {context.GetType().DisplayName()} whose entities still have changes of a transaction "
             + "that has failed. After such an error, call ChangeTracker.Clear() and load them again, or use a new context";
         host.Unprotected.Warn((typeof(Leftovers), context.GetType()), problem);

@@ -18,7 +18,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         if (eventData.Context is not { } context) return null;
         ContextState? state = ContextState.Find(context);
         if (state?.Participant is not null) return ForAtomicRun(command, eventData, state.Participant);
-        if (RunContext.Of(state?.Owner) is not { Token: var token, Effect: var effect }) return null;
+        if (ContextState.RunOf(context) is not { Token: var token, Effect: var effect }) return null;
         if (eventData.CommandSource is CommandSource.SaveChanges) UnsavedChanges.OnSaving(context);
         if (RunFlow.IsExempt || state?.IsUnfenced == true) return null;
         TickAttempt? attempt = effect as TickAttempt;
@@ -104,7 +104,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         DbContext context = eventData.Context!;
         string[] calls = [.. QueryText.UncommonCalls(command.CommandText)];
         if (calls.Length == 0) return false;
-        ContextState state = ContextState.Find(context) ?? ContextState.Create(context, context.ContextId, owner: null);
+        ContextState state = ContextState.Find(context) ?? ContextState.Create(context, context.ContextId);
         state.WritingFunctions ??= await ReadWritingFunctionsAsync(context, cancellationToken);
         return calls.Any(state.WritingFunctions.Contains);
     }

@@ -53,6 +53,27 @@ public sealed class RunBoundaryTests(PostgresDatabase database) : IClassFixture<
         health.Entries.Values.ShouldContain(entry => entry.Description!.Contains("has failed or was cancelled"));
     }
 
+    [SkippableFact]
+    public async Task What_a_singleton_keeps_from_a_failed_attempt_serves_the_next_one()
+    {
+        AsyncServiceScope? kept = null;
+        await using AtomicHost host = new(database);
+        await host.StartAsync(async _ =>
+        {
+            bool isFirst = kept is null;
+            kept?.ServiceProvider.GetRequiredService<Shop>().ChangeTracker.Clear();
+            Code singleton = new((kept ??= host.Services.CreateAsyncScope()).ServiceProvider);
+            await singleton.Shop.AddOrderAsync(isFirst ? "first" : "second");
+            if (isFirst) throw new FormatException();
+        });
+
+        await Should.ThrowAsync<FormatException>(() => host.Tester.RunJobAsync(host.Name));
+        await host.Tester.RunJobAsync(host.Name);
+
+        (await database.ReadAsync()).ShouldBe(["seed", "second"]);
+        await kept!.Value.DisposeAsync();
+    }
+
     /// <summary>A singleton bus resolves from the host, so nothing can construct the log outside the run.</summary>
     [SkippableTheory]
     [InlineData(false)]

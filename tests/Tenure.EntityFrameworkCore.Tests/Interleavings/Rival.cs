@@ -25,6 +25,7 @@ internal sealed class Rival(Stage stage, DbConnection connection, long session) 
     /// <summary>Locks and writes. Returns false if the program's locks are in the way.</summary>
     public async Task<bool> TryWriteAsync(int key, bool isRefund)
     {
+        using IDisposable request = Leadership.Suppress();
         string writes = isRefund
             ? $"UPDATE payments SET amount = 5 WHERE id = {key + 2}; DELETE FROM payments WHERE id = {key + 1}"
             : $"UPDATE accounts SET balance = balance + 1000 WHERE id = {key}; INSERT INTO payments VALUES ({key + 50}, 1000)";
@@ -53,6 +54,7 @@ internal sealed class Rival(Stage stage, DbConnection connection, long session) 
     /// <summary>Keeps the locks until the program waits for them, or until <see cref="CommitAsync"/>.</summary>
     public void Hold()
     {
+        using IDisposable request = Leadership.Suppress();
         _released = new();
         _holding = CommitWhenDueAsync();
 

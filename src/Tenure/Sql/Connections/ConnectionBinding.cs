@@ -12,27 +12,27 @@ internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBin
         (WorkServices.IsConnection(node.Type) && node.Key is null, service) switch
         {
             (true, WorkConnection or WorkDataSource) => service,
-            (true, DbConnection connection) when !RunFlow.Suppresses(scope.Context) => Wrap(connection, scope, node.IsSingleton),
-            (true, DbDataSource source) => new WorkDataSource(source, scope.Context),
+            (true, DbConnection connection) when !scope.IsSuppressed => Wrap(connection, scope, node.IsSingleton),
+            (true, DbDataSource source) => new WorkDataSource(source, scope),
             _ => contexts?.Bind(node, service, scope) ?? service,
         };
 
     /// <summary>The scope's end closes what is left open in the wrapper, before the container disposes of the connection.</summary>
     private static WorkConnection Wrap(DbConnection connection, WorkScope scope, bool isShared)
     {
-        WorkConnection wrapper = new(connection, scope.Context);
+        WorkConnection wrapper = new(connection, scope.Origin);
         if (!isShared) scope.Track(wrapper);
         return wrapper;
     }
 
-    private sealed class WorkDataSource(DbDataSource driver, RunContext run) : DbDataSource
+    private sealed class WorkDataSource(DbDataSource driver, WorkScope scope) : DbDataSource
     {
         public override string ConnectionString => driver.ConnectionString;
 
         protected override DbConnection CreateDbConnection() =>
-            RunFlow.Suppresses(run) ? driver.CreateConnection() : new WorkConnection(driver.CreateConnection(), run);
+            scope.IsSuppressed ? driver.CreateConnection() : new WorkConnection(driver.CreateConnection(), scope.Origin);
 
-        protected override DbCommand CreateDbCommand(string? commandText = null) => RunFlow.Suppresses(run)
+        protected override DbCommand CreateDbCommand(string? commandText = null) => scope.IsSuppressed
             ? driver.CreateCommand(commandText)
             : new WorkCommand((WorkConnection)CreateDbConnection(), ownsConnection: true) { CommandText = commandText };
     }

@@ -11,8 +11,8 @@ namespace Tenure;
 /// such a run, it stands for the run's transaction. Elsewhere each of its transactions is fenced, and so is each single command.
 /// </summary>
 /// <param name="driver">The application's own connection.</param>
-/// <param name="owner">The run whose scope has created it, if any. Without a run, a command goes to the driver as it is.</param>
-internal sealed class WorkConnection(DbConnection driver, RunContext? owner) : DbConnection
+/// <param name="origin">Finds the run of each command. Without a run, a command goes to the driver as it is.</param>
+internal sealed class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnection
 {
     private WorkTransaction? _transaction;
     private (AtomicTransaction With, bool CanJoin)? _compared;
@@ -59,7 +59,7 @@ internal sealed class WorkConnection(DbConnection driver, RunContext? owner) : D
     public override ConnectionState State =>
         Atomic is null ? driver.State : AppearsOpen ? ConnectionState.Open : ConnectionState.Closed;
 
-    public RunContext? Run => RunContext.Of(owner) is { Services.FencesConnections: true } run ? run : null;
+    public RunContext? Run => origin.Find(static run => run.Services?.FencesConnections == true);
 
     public static SqlFence FenceOf(RunContext run) =>
         run.Services!.Features.Find<SqlFence>()

@@ -101,7 +101,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     }
 
     /// <summary>Returns a connection that stands for this transaction, if the given one leads to its database.</summary>
-    public WorkConnection Wrap(DbConnection own) => new(own, scope.Context);
+    public WorkConnection Wrap(DbConnection own) => new(own, scope.Origin);
 
     /// <summary>Call it before a write of the run on another connection. After the commit, that is an ordinary write.</summary>
     public void OnWriteBeside(string writer)

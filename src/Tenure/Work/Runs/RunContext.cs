@@ -10,7 +10,7 @@ internal sealed class RunContext(Leadership leadership)
     private volatile bool _hasFailed;
 
     /// <summary>The run of the calling code, unless that has let go.</summary>
-    public static RunContext? Current => RunFlow.Current?.Run is { _hasLetGo: false } run ? run : null;
+    public static RunContext? Current => RunFlow.Current?.Run is { HasLetGo: false } run ? run : null;
 
     public Leadership Leadership => leadership;
 
@@ -28,15 +28,7 @@ internal sealed class RunContext(Leadership leadership)
     /// <summary>The tick or the seed; null in other work.</summary>
     public IEffect? Effect { get; private set; }
 
-    /// <summary>Returns the run of a command.</summary>
-    /// <param name="owner">The run whose scope has created the command's context or connection, if any.</param>
-    public static RunContext? Of(RunContext? owner)
-    {
-        RunContext? caller = Current;
-        if (owner is null || owner._hasLetGo) return caller;
-        // The scope of a whole leadership serves each of its ticks.
-        return owner.Effect is null && caller?.Leadership == owner.Leadership ? caller : owner;
-    }
+    public bool HasLetGo => _hasLetGo;
 
     public void Begin(IEffect effect)
     {

@@ -20,9 +20,6 @@ internal sealed class RunFlow : IDisposable
 
     public static RunFlow? Current => Ambient.Value;
 
-    /// <summary>The run whose scope is creating a service. That service belongs to it on every thread.</summary>
-    public static RunContext? Resolving => Current is { IsResolving: true } ? RunContext.Current : null;
-
     /// <summary>The run that was current before the flow has entered a scope, or has left for a singleton's constructor.</summary>
     public static RunContext? Replaced => Current?.Outermost._previous?.Run;
 
@@ -35,11 +32,13 @@ internal sealed class RunFlow : IDisposable
     /// <summary>Whether the caller of the flow's next campaign raises the fences and enters the leadership by itself.</summary>
     public bool IsHostCampaign { get; set; }
 
+    /// <summary>Whether the run's scope is creating a service.</summary>
+    public bool IsResolving { get; private set; }
+
+    /// <summary>The run that the application has left with <see cref="Leadership.Suppress"/>.</summary>
+    public RunContext? Suppressed { get; private set; }
+
     private bool Exempts { get; init; }
-
-    private bool IsResolving { get; set; }
-
-    private RunContext? Suppressed { get; set; }
 
     /// <summary>A work's scope enters its run, and a factory that it calls enters it again.</summary>
     private RunFlow Outermost => _previous is { _previous: not null } outer && outer.Run == Run ? outer.Outermost : this;
@@ -49,8 +48,7 @@ internal sealed class RunFlow : IDisposable
 
     public static RunFlow Enter(RunContext run) => new(run, Current);
 
-    /// <summary>Returns null if the application has suppressed this run.</summary>
-    public static RunFlow? Resolve(RunContext run) => Suppresses(run) ? null : new(run, Current) { IsResolving = true };
+    public static RunFlow Resolve(RunContext run) => new(run, Current) { IsResolving = true };
 
     public static RunFlow Leave() => new(run: null, Current);
 
@@ -62,8 +60,6 @@ internal sealed class RunFlow : IDisposable
         RunContext? suppressed = Current?.Run ?? Current?.Suppressed;
         return new(run: null, Current) { Exempts = true, Suppressed = suppressed };
     }
-
-    public static bool Suppresses(RunContext run) => Current?.Suppressed?.Leadership == run.Leadership;
 
     /// <summary>A loop that was started meanwhile keeps this value, but is no longer inside the block.</summary>
     public void Dispose()

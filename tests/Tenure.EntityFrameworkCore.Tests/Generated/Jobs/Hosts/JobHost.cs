@@ -175,7 +175,7 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
     {
         trial.Note($"log: {text}");
         bool explainsFault = id.Name == "DelegateNotRetried" && trial.UsedFaults.Count > 0;
-        bool explainsRead = id.Name == "ReadMissesWrites" && !_job.IsAtomic
+        bool explainsRead = text.Contains("and so misses what it has written") && !_job.IsAtomic
             && _job.Statements.Any(each => each.Text == "a handler reads in its own scope");
         if (category == "Tenure.Dependencies" && !explainsFault && !explainsRead) Warnings.Enqueue(text);
     }

@@ -81,6 +81,7 @@ internal sealed class Tables(Lane lane, Place place, int trial)
 
     public async Task<Snapshot> ReadAsync()
     {
+        using IDisposable observer = Leadership.Suppress();
         await using DbConnection connection = await lane.Direct[place].Source.OpenConnectionAsync();
         await using DbCommand command = connection.CreateCommand();
         command.CommandText =

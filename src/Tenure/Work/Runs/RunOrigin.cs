@@ -1,0 +1,23 @@
+namespace Tenure;
+
+/// <summary>The run in which a context or a connection was created. It decides which run their commands belong to.</summary>
+/// <param name="Run">Null if there was none.</param>
+/// <param name="IsOfScope">Whether the run's own scope has created the object.</param>
+internal readonly record struct RunOrigin(RunContext? Run, bool IsOfScope)
+{
+    public static RunOrigin Here => new(RunContext.Current, RunFlow.Current is { IsResolving: true });
+
+    /// <summary>
+    /// Returns the run of a command: that of its caller, or on a thread without one, the origin. An object of a run's own scope never
+    /// serves another run, because a shared client may call it on a thread that an earlier leadership has started.
+    /// </summary>
+    /// <param name="fences">Whether a run fences the object at all.</param>
+    public RunContext? Find(Predicate<RunContext>? fences = null)
+    {
+        RunContext? caller = RunContext.Current is { } current && fences?.Invoke(current) != false ? current : null;
+        if (Run is null or { HasLetGo: true } || fences?.Invoke(Run) == false) return caller;
+        // The scope of a whole leadership serves each of its ticks.
+        bool servesCaller = !IsOfScope || (Run.Effect is null && caller?.Leadership == Run.Leadership);
+        return servesCaller ? caller ?? Run : Run;
+    }
+}
