@@ -124,17 +124,41 @@ internal static class CommonOptions
         },
     };
 
+    /// <summary>A text, which a function such as <see cref="NotEmpty"/> may check. That gets the option's name for its message.</summary>
+    public static Option<string?> Value(
+        string name, string? helpName, string description, Func<ArgumentResult, string, string>? read = null) => new(name)
+        {
+            Description = description,
+            HelpName = helpName,
+            CustomParser = result => read is null ? Text(result) : read(result, name),
+        };
+
+    /// <summary>A text that must keep a rule.</summary>
+    public static Option<string?> Checked(string name, string helpName, string description, Predicate<string> isValid, string rule) =>
+        Value(name, helpName, description, (result, _) => Check(result, name, isValid, rule));
+
+    /// <summary>One of several words, without a default.</summary>
+    public static Option<string?> OneOf(string name, string description, string[] choices) =>
+        Checked(name, string.Join('|', choices), description, choices.Contains, $"it must be one of {string.Join(", ", choices)}");
+
     /// <summary>One of several words.</summary>
-    public static Option<string> Choice(string name, string description, string otherwise, params string[] choices) => new(name)
+    public static Option<string> Choice(string name, string description, string otherwise, params string[] choices)
+    {
+        Option<string?> option = OneOf(name, description, choices);
+        option.DefaultValueFactory = _ => otherwise;
+        return option!;
+    }
+
+    /// <summary>A duration with a unit, as etcd's flags have it.</summary>
+    public static Option<TimeSpan?> Time(string name, string description, Predicate<TimeSpan> isValid, string rule) => new(name)
     {
         Description = description,
-        HelpName = string.Join('|', choices),
-        DefaultValueFactory = _ => otherwise,
+        HelpName = TimeUnit.HelpName,
         CustomParser = result =>
         {
             string text = Text(result);
-            if (!choices.Contains(text)) result.AddError($"{name} '{text}': it must be one of {string.Join(", ", choices)}");
-            return text;
+            if (!DurationUnits.TryParse(text, out TimeSpan time) || !isValid(time)) result.AddError($"{name} '{text}': {rule}");
+            return time;
         },
     };
 
@@ -155,18 +179,18 @@ internal static class CommonOptions
     }
 
     /// <summary>A text that must not be empty, such as a path.</summary>
-    public static string NotEmpty(ArgumentResult result, string what)
-    {
-        string text = Text(result);
-        if (string.IsNullOrWhiteSpace(text)) result.AddError($"{what} '{text}': it must not be empty");
-        return text;
-    }
+    public static string NotEmpty(ArgumentResult result, string what) =>
+        Check(result, what, text => !string.IsNullOrWhiteSpace(text), "it must not be empty");
 
     /// <summary>The name of the table of fences in a database.</summary>
-    public static string FenceTableName(ArgumentResult result, string what)
+    public static string FenceTableName(ArgumentResult result, string what) =>
+        Check(result, what, FenceTable.IsName, "it must be table or schema.table, with letters, digits and _");
+
+    /// <summary>Returns the typed text, and reports it with the rule if it is not valid.</summary>
+    public static string Check(ArgumentResult result, string what, Predicate<string> isValid, string rule)
     {
         string text = Text(result);
-        if (!FenceTable.IsName(text)) result.AddError($"{what} '{text}': it must be table or schema.table, with letters, digits and _");
+        if (!isValid(text)) result.AddError($"{what} '{text}': {rule}");
         return text;
     }
 

@@ -7,12 +7,8 @@ namespace Tenure.Cli.Backends;
 /// <summary>Elections in a container of Azure Blob Storage.</summary>
 internal sealed class AzureBlobsService() : RecordService("azure-blobs", Connection, Container, KeyPrefix)
 {
-    private static readonly Option<string?> Container = new("--container")
-    {
-        Description = "The container in Azure Blob Storage, which must exist.",
-        HelpName = "NAME",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--container"),
-    };
+    private static readonly Option<string?> Container = CommonOptions.Value(
+        "--container", "NAME", "The container in Azure Blob Storage, which must exist.", CommonOptions.NotEmpty);
 
     /// <summary>The variable of the Azure CLI.</summary>
     protected override string ConnectionVariable => "AZURE_STORAGE_CONNECTION_STRING";

@@ -62,17 +62,12 @@ internal sealed class ElectionPlace
 
     private static readonly string Names = string.Join(", ", Services.Select(service => service.Name));
 
-    private static readonly Option<string?> Backend = new("--backend")
-    {
-        Description = "Where the election is held. For the names, see `tenure help backends`.",
-        HelpName = "NAME",
-        CustomParser = result =>
-        {
-            string text = CommonOptions.Text(result);
-            if (Named(text) is null) result.AddError($"--backend '{text}': it must be one of {Names}");
-            return text;
-        },
-    };
+    private static readonly Option<string?> Backend = CommonOptions.Checked(
+        "--backend",
+        "NAME",
+        "Where the election is held. For the names, see `tenure help backends`.",
+        text => Named(text) is not null,
+        $"it must be one of {Names}");
 
     /// <summary>The options of all services. The help shows them on a page of their own.</summary>
     public static IReadOnlyList<Option> Places { get; } = [.. Services.SelectMany(service => service.Where).Distinct()];

@@ -19,13 +19,12 @@ internal abstract class ElectionService(string name, params Option[] where)
     protected static readonly TimeSpan OneShotTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>The option of every service that is reached by a connection string.</summary>
-    public static readonly Option<string?> Connection = new("--connection")
-    {
-        Description = "The backend's connection string, such as Host=db;Database=app;Username=app; by default its "
+    public static readonly Option<string?> Connection = CommonOptions.Value(
+        "--connection",
+        "TEXT",
+        "The backend's connection string, such as Host=db;Database=app;Username=app; by default its "
             + "variable, such as $TENURE_POSTGRES.",
-        HelpName = "TEXT",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--connection"),
-    };
+        CommonOptions.NotEmpty);
 
     public string Name => name;
 

@@ -17,19 +17,14 @@ internal sealed class EmbeddedService()
         CustomParser = ParsePeers,
     };
 
-    private static readonly Option<string?> Member = new("--name")
-    {
-        Description = "This process's name in --peers.",
-        HelpName = "NAME",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--name"),
-    };
+    private static readonly Option<string?> Member = CommonOptions.Value(
+        "--name", "NAME", "This process's name in --peers.", CommonOptions.NotEmpty);
 
-    private static readonly Option<string?> DataDirectory = new("--data-dir")
-    {
-        Description = "The directory for this member's log, which must survive restarts; by default NAME.tenure.",
-        HelpName = "PATH",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--data-dir"),
-    };
+    private static readonly Option<string?> DataDirectory = CommonOptions.Value(
+        "--data-dir",
+        "PATH",
+        "The directory for this member's log, which must survive restarts; by default NAME.tenure.",
+        CommonOptions.NotEmpty);
 
     public override bool IsOfCandidates => true;
 

@@ -12,26 +12,20 @@ internal sealed class KubernetesService()
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
 
-    private static readonly Option<string?> KubeConfig = new("--kubeconfig")
-    {
-        Description = "The kubeconfig; by default $KUBECONFIG, or ~/.kube/config, or the pod's service account.",
-        HelpName = "FILE",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--kubeconfig"),
-    };
+    private static readonly Option<string?> KubeConfig = CommonOptions.Value(
+        "--kubeconfig",
+        "FILE",
+        "The kubeconfig; by default $KUBECONFIG, or ~/.kube/config, or the pod's service account.",
+        CommonOptions.NotEmpty);
 
-    private static readonly Option<string?> Context = new("--context")
-    {
-        Description = "The context in the kubeconfig; by default its current context.",
-        HelpName = "NAME",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--context"),
-    };
+    private static readonly Option<string?> Context = CommonOptions.Value(
+        "--context", "NAME", "The context in the kubeconfig; by default its current context.", CommonOptions.NotEmpty);
 
-    private static readonly Option<string?> Namespace = new("--namespace")
-    {
-        Description = "The namespace of the Lease; by default that of the context or the pod, or default.",
-        HelpName = "NAME",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--namespace"),
-    };
+    private static readonly Option<string?> Namespace = CommonOptions.Value(
+        "--namespace",
+        "NAME",
+        "The namespace of the Lease; by default that of the context or the pod, or default.",
+        CommonOptions.NotEmpty);
 
     protected override KubernetesOptions Read(ParseResult parsed, LeaderElectionOptions? options)
     {

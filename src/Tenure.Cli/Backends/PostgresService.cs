@@ -15,27 +15,21 @@ namespace Tenure.Cli.Backends;
 internal sealed class PostgresService()
     : ElectionService<PostgresOptions>("postgres", PostgresElection.Create, Connection, Schema, Table, FenceTable), ISqlService
 {
-    private static readonly Option<string?> Schema = new("--schema")
-    {
-        Description = "The schema of PostgreSQL's table of elections; by default public, or for a new table the connection's Search Path.",
-        HelpName = "NAME",
-        CustomParser = result => Identifier(result, "--schema"),
-    };
+    private static readonly Option<string?> Schema = CommonOptions.Value(
+        "--schema",
+        "NAME",
+        "The schema of PostgreSQL's table of elections; by default public, or for a new table the connection's Search Path.",
+        Identifier);
 
-    public static readonly Option<string?> Table = new("--table")
-    {
-        Description = "The table of elections; by default tenure_election on PostgreSQL, and otherwise tenure_record.",
-        HelpName = "NAME",
-        CustomParser = result => Identifier(result, "--table"),
-    };
+    public static readonly Option<string?> Table = CommonOptions.Value(
+        "--table", "NAME", "The table of elections; by default tenure_election on PostgreSQL, and otherwise tenure_record.", Identifier);
 
-    public static readonly Option<string?> FenceTable = new("--fence-table")
-    {
-        Description = "The table of fences in the database, usually tenure_fence. "
+    public static readonly Option<string?> FenceTable = CommonOptions.Value(
+        "--fence-table",
+        "TABLE",
+        "The table of fences in the database, usually tenure_fence. "
             + "With elections in the same PostgreSQL, each new leader raises its fence there.",
-        HelpName = "TABLE",
-        CustomParser = result => CommonOptions.FenceTableName(result, "--fence-table"),
-    };
+        CommonOptions.FenceTableName);
 
     public Func<DbConnection> Connector(ParseResult parsed, string? text)
     {
@@ -70,11 +64,6 @@ internal sealed class PostgresService()
         ? $"on {Name} at {Address(service).First()}, {service.Table}"
         : base.Place(parsed);
 
-    private static string Identifier(ArgumentResult result, string option)
-    {
-        string text = CommonOptions.Text(result);
-        if (!PostgresName.IsValid(text))
-            result.AddError($"{option} '{text}': it must have 1 to {PostgresName.MaxBytes} bytes and no control characters");
-        return text;
-    }
+    private static string Identifier(ArgumentResult result, string option) => CommonOptions.Check(
+        result, option, PostgresName.IsValid, $"it must have 1 to {PostgresName.MaxBytes} bytes and no control characters");
 }

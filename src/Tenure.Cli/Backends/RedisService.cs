@@ -7,18 +7,12 @@ namespace Tenure.Cli.Backends;
 /// <summary>Elections on Redis or Valkey.</summary>
 internal sealed class RedisService() : RecordService("redis", Connection, KeyPrefix, WaitIfMissing)
 {
-    private static readonly Option<string?> WaitIfMissing = new("--wait-if-missing")
-    {
-        Description = "Whether to wait for one lease if the election's key is missing in Redis; by default true.",
-        HelpName = "true|false",
-        CustomParser = result =>
-        {
-            string text = CommonOptions.Text(result);
-            if (!bool.TryParse(text, out _))
-                result.AddError($"--wait-if-missing '{text}': it must be true or false");
-            return text;
-        },
-    };
+    private static readonly Option<string?> WaitIfMissing = CommonOptions.Checked(
+        "--wait-if-missing",
+        "true|false",
+        "Whether to wait for one lease if the election's key is missing in Redis; by default true.",
+        text => bool.TryParse(text, out _),
+        "it must be true or false");
 
     public override bool Recognizes(string connection) => RedisConnectionString.IsUrl(connection);
 

@@ -8,12 +8,8 @@ namespace Tenure.Cli.Backends;
 /// <summary>Elections in a bucket of S3, or of a store with the same API. The SDK finds the credentials.</summary>
 internal sealed class S3Service(Option<string[]> endpoints) : RecordService("s3", Bucket, endpoints, KeyPrefix)
 {
-    private static readonly Option<string?> Bucket = new("--bucket")
-    {
-        Description = "The S3 bucket, which must exist.",
-        HelpName = "NAME",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--bucket"),
-    };
+    private static readonly Option<string?> Bucket = CommonOptions.Value(
+        "--bucket", "NAME", "The S3 bucket, which must exist.", CommonOptions.NotEmpty);
 
     protected override Func<string, IVersionedObject> Records(ParseResult parsed)
     {

@@ -21,11 +21,11 @@ internal static class DevCommand
             "--base-port", "The first of six ports. The members serve clients on the first, third and fifth. "
                 + "With 0, the command uses free ports. It does "
             + "the same by default if another process uses 2379.", 0, 65_530, UsualPort);
-        var dataDirectory = new Option<string>("--data-dir")
-        {
-            Description = "Keep the data in this directory. By default the data is deleted on exit.",
-            CustomParser = result => CommonOptions.NotEmpty(result, "--data-dir"),
-        };
+        Option<string?> dataDirectory = CommonOptions.Value(
+            "--data-dir",
+            helpName: null,
+            "Keep the data in this directory. By default the data is deleted on exit.",
+            CommonOptions.NotEmpty);
         Option<string?> ledger = CommonOptions.Ledger();
         Option<bool> json = CommonOptions.Json();
         var command = new Command("dev", "Run a cluster of three members on this machine, until Ctrl-C.")

@@ -49,10 +49,6 @@ internal static class ExplainCommand
         return command;
     }
 
-    private static Option<string?> Page(string name, string description) => new(name)
-    {
-        Description = description,
-        HelpName = "FILE",
-        CustomParser = result => CommonOptions.NewFile(result, name),
-    };
+    private static Option<string?> Page(string name, string description) => CommonOptions.Value(
+        name, "FILE", description, CommonOptions.NewFile);
 }

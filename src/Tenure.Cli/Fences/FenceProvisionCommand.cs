@@ -15,18 +15,13 @@ internal static class FenceProvisionCommand
             Description = "The directory. It is created if it does not exist.",
             CustomParser = result => CommonOptions.NotEmpty(result, "DIR"),
         };
-        var scope = new Option<string>("--scope")
-        {
-            Description = "The election whose tokens the fence accepts; by default the directory's name.",
-            HelpName = "ELECTION",
-            CustomParser = result => CommonOptions.Name(result, "--scope"),
-        };
-        var group = new Option<string>("--group")
-        {
-            Description = "The group whose partitions' tokens the fence accepts. Each partition gets a subdirectory.",
-            HelpName = "GROUP",
-            CustomParser = result => CommonOptions.Name(result, "--group"),
-        };
+        Option<string?> scope = CommonOptions.Value(
+            "--scope", "ELECTION", "The election whose tokens the fence accepts; by default the directory's name.", CommonOptions.Name);
+        Option<string?> group = CommonOptions.Value(
+            "--group",
+            "GROUP",
+            "The group whose partitions' tokens the fence accepts. Each partition gets a subdirectory.",
+            CommonOptions.Name);
         Option<bool> onlyHere = CommonOptions.OnlyThisMachine(), json = CommonOptions.Json();
         var command = new Command("provision", "Create the fence of a directory, once.") { directory, scope, group, onlyHere, json };
         command.Validators.Add(result =>

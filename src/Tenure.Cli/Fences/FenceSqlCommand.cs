@@ -56,12 +56,11 @@ internal static class FenceSqlCommand
         HelpName = "SCHEMA",
     };
 
-    private static readonly Option<string> Column = new("--partition-column")
-    {
-        Description = "The column of the guarded tables that has a row's partition. An owner can then change only its own rows.",
-        HelpName = "COLUMN",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--partition-column"),
-    };
+    private static readonly Option<string?> Column = CommonOptions.Value(
+        "--partition-column",
+        "COLUMN",
+        "The column of the guarded tables that has a row's partition. An owner can then change only its own rows.",
+        CommonOptions.NotEmpty);
 
     private static readonly Option<bool> Highest = new("--highest")
     {

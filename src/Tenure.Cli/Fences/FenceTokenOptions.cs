@@ -30,12 +30,8 @@ internal sealed class FenceTokenOptions
             text.Whole ?? FencingToken.Create(scope ?? (await directory.GetStatusAsync(cancellationToken)).Scope, text.Number, holder);
     }
 
-    private static Option<string> Name(string name, string description) => new(name)
-    {
-        Description = description,
-        HelpName = "NAME",
-        CustomParser = result => CommonOptions.Name(result, name),
-    };
+    private static Option<string?> Name(string name, string description) => CommonOptions.Value(
+        name, "NAME", description, CommonOptions.Name);
 
     private static TokenText? Parse(string text, Action<string> complain)
     {

@@ -36,12 +36,8 @@ internal static class PartitionsCommand
         Description = $"Show all names, and not only the first {NameTableView.MaxRows}. Those with a problem come first.",
     };
 
-    private static readonly Option<string> Release = new("--release")
-    {
-        Description = "Start this name again, which was set aside because its owners crashed.",
-        HelpName = "NAME",
-        CustomParser = result => CommonOptions.Name(result, "--release"),
-    };
+    private static readonly Option<string?> Release = CommonOptions.Value(
+        "--release", "NAME", "Start this name again, which was set aside because its owners crashed.", CommonOptions.Name);
 
     private static readonly Option<bool> Refresh = new("--refresh")
     {
@@ -93,12 +89,8 @@ internal static class PartitionsCommand
         return command;
     }
 
-    private static Option<string> Member(string flag, string description) => new(flag)
-    {
-        Description = description,
-        HelpName = "MEMBER",
-        CustomParser = result => CommonOptions.Name(result, flag),
-    };
+    private static Option<string?> Member(string flag, string description) => CommonOptions.Value(
+        flag, "MEMBER", description, CommonOptions.Name);
 
     private static (int, string) ParseChoice(ArgumentResult result)
     {

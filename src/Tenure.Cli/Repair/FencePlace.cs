@@ -14,25 +14,16 @@ internal static class FencePlace
 
     private static readonly ISqlService[] Databases = [new PostgresService(), new MySqlService(), new SqliteService()];
 
-    private static readonly Option<string?> Connection = new("--fence-connection")
-    {
-        Description = $"The connection string of the database with the fences; by default ${Variable}, or else that of the backend.",
-        HelpName = "TEXT",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--fence-connection"),
-    };
+    private static readonly Option<string?> Connection = CommonOptions.Value(
+        "--fence-connection",
+        "TEXT",
+        $"The connection string of the database with the fences; by default ${Variable}, or else that of the backend.",
+        CommonOptions.NotEmpty);
 
-    private static readonly Option<string?> Database = new("--fence-database")
-    {
-        Description = "The kind of that database; by default that of the backend, or else postgres.",
-        HelpName = string.Join('|', Databases.Select(database => database.Name)),
-        CustomParser = result =>
-        {
-            string text = CommonOptions.Text(result);
-            string[] names = [.. Databases.Select(database => database.Name)];
-            if (!names.Contains(text)) result.AddError($"--fence-database '{text}': it must be one of {string.Join(", ", names)}");
-            return text;
-        },
-    };
+    private static readonly Option<string?> Database = CommonOptions.OneOf(
+        "--fence-database",
+        "The kind of that database; by default that of the backend, or else postgres.",
+        [.. Databases.Select(database => database.Name)]);
 
     private static readonly Option<bool> None = new("--no-fence") { Description = "Compare only the records of jobs." };
 

@@ -49,8 +49,8 @@ internal static class RunCommand
         };
         Option<int> lease = CommonOptions.Seconds(
             "--lease", "How long others wait for a silent leader before the next one leads.", 2, 3600, 10);
-        Option<string> candidate = CandidateOption();
-        Option<Preference> preference = PreferenceOption();
+        Option<string?> candidate = CandidateOption();
+        Option<string?> preference = PreferenceOption();
         Option<long> above = CommonOptions.TokenNumber(
             "--tokens-above",
             "Lead only with a higher token, and lift the election's tokens if necessary: see tenure lift.");
@@ -84,7 +84,7 @@ internal static class RunCommand
                 LeaseDuration = duration,
                 RenewInterval = GroupDeadline.RenewEvery(duration),
                 DrainTimeout = ScheduleFlags.DrainTimeoutOf(parsed),
-                Preference = parsed.GetValue(preference),
+                Preference = Enum.Parse<Preference>(parsed.GetValue(preference) ?? nameof(Preference.None), ignoreCase: true),
                 CheckClock = ClockFlag.ChecksClock(parsed),
                 TokensAbove = parsed.GetValue(above),
             };
@@ -110,34 +110,13 @@ internal static class RunCommand
         return command;
     }
 
-    private static Option<string> CandidateOption() => new("--candidate")
-    {
-        Description = "The candidate's name; by default the machine's name and the process id.",
-        HelpName = "NAME",
-        CustomParser = result => CommonOptions.Name(result, "--candidate"),
-    };
+    private static Option<string?> CandidateOption() => CommonOptions.Value(
+        "--candidate", "NAME", "The candidate's name; by default the machine's name and the process id.", CommonOptions.Name);
 
-    private static Option<Preference> PreferenceOption() => new("--preference")
-    {
-        Description = "preferred: lead whenever possible. standby: lead only while no preferred candidate waits. "
-            + "Set it for all candidates or for none.",
-        HelpName = "preferred|standby",
-        CustomParser = result => PreferenceOf(result),
-    };
-
-    private static Preference PreferenceOf(ArgumentResult result)
-    {
-        switch (CommonOptions.Text(result))
-        {
-            case "preferred":
-                return Preference.Preferred;
-            case "standby":
-                return Preference.Standby;
-            case var text:
-                result.AddError($"--preference '{text}': it must be one of preferred, standby");
-                return Preference.None;
-        }
-    }
+    private static Option<string?> PreferenceOption() => CommonOptions.OneOf(
+        "--preference",
+        "preferred: lead whenever possible. standby: lead only while no preferred candidate waits. Set it for all candidates or for none.",
+        ["preferred", "standby"]);
 
     private static async Task<int> RunAsync(
         ParseResult parsed, string name, LeaderElectionOptions options, bool waits, string[] words, ILoggerFactory loggers,

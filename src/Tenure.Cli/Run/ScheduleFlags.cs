@@ -25,12 +25,8 @@ internal static class ScheduleFlags
         DefaultValueFactory = _ => Defaults.TimeZone,
     };
 
-    private static readonly Option<string> FormerName = new("--former-name")
-    {
-        Description = "The job's name before a rename. Candidates with either name share its ticks.",
-        HelpName = "NAME",
-        CustomParser = result => CommonOptions.Name(result, "--former-name"),
-    };
+    private static readonly Option<string?> FormerName = CommonOptions.Value(
+        "--former-name", "NAME", "The job's name before a rename. Candidates with either name share its ticks.", CommonOptions.Name);
 
     private static readonly Option<bool> Disabled = new("--disabled")
     {

@@ -41,16 +41,6 @@ internal sealed class CorruptionCheckOptions
     private static TimeSpan? Given(ServeArguments arguments, Option<TimeSpan?>[] names) =>
         arguments.Get(names[0]) ?? arguments.Get(names[1]);
 
-    private static Option<TimeSpan?> Interval(string name, string description) => new(name)
-    {
-        Description = description,
-        HelpName = "TIME",
-        CustomParser = result =>
-        {
-            string text = CommonOptions.Text(result);
-            if (!DurationUnits.TryParse(text, out TimeSpan time) || (time != TimeSpan.Zero && time < MinInterval))
-                result.AddError($"{name} '{text}': it must be 0, or a time of at least 100ms, such as 5m");
-            return time;
-        },
-    };
+    private static Option<TimeSpan?> Interval(string name, string description) => CommonOptions.Time(
+        name, description, time => time == TimeSpan.Zero || time >= MinInterval, "it must be 0, or a time of at least 100ms, such as 5m");
 }

@@ -11,18 +11,11 @@ internal sealed class LeaseCheckpointOptions
     /// <summary>A session of etcd's Go client renews every 20 s by default, so its renewals need no write.</summary>
     private static readonly TimeSpan DefaultInterval = TimeSpan.FromSeconds(30);
 
-    public Option<TimeSpan?> Interval { get; } = new(Flag)
-    {
-        Description = $"How often {FeatureGates.LeaseCheckpoint} stores the remaining time of leases that nobody renews; by default 30s.",
-        HelpName = "TIME",
-        CustomParser = result =>
-        {
-            string text = CommonOptions.Text(result);
-            if (!DurationUnits.TryParse(text, out TimeSpan time) || time < TimeSpan.FromSeconds(1))
-                result.AddError($"{Flag} '{text}': it must be a time of at least 1s, such as 5m");
-            return time;
-        },
-    };
+    public Option<TimeSpan?> Interval { get; } = CommonOptions.Time(
+        Flag,
+        $"How often {FeatureGates.LeaseCheckpoint} stores the remaining time of leases that nobody renews; by default 30s.",
+        time => time >= TimeSpan.FromSeconds(1),
+        "it must be a time of at least 1s, such as 5m");
 
     /// <summary>Returns the interval, or null if checkpoints are off.</summary>
     public TimeSpan? Read(ServeArguments arguments, FeatureGates gates) =>

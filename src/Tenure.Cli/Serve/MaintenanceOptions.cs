@@ -61,12 +61,13 @@ internal sealed class MaintenanceOptions
             new ServerLimits().RequestLength,
             "bytes");
 
-    private readonly Option<TimeSpan> _progress = Progress("--watch-progress-notify-interval", isHidden: false);
+    /// <summary>The second name is that of etcd 3.4 and 3.5.</summary>
+    private readonly Option<TimeSpan?>[] _progress = FeatureGates.BothNames(
+        Progress,
+        "watch-progress-notify-interval",
+        "How often a quiet watch gets a progress report, if it asked for them; by default every 10m.");
 
-    /// <summary>The name in etcd 3.4 and 3.5.</summary>
-    private readonly Option<TimeSpan> _formerProgress = Progress("--experimental-watch-progress-notify-interval", isHidden: true);
-
-    public Option[] All => [_quota, _mode, _retention, _bySize, _operations, _requestBytes, _progress, _formerProgress];
+    public Option[] All => [_quota, _mode, _retention, _bySize, _operations, _requestBytes, .. _progress];
 
     /// <exception cref="CommandFailedException">Two settings contradict each other.</exception>
     public MaintenanceSettings Read(ServeArguments arguments) => new(
@@ -74,7 +75,7 @@ internal sealed class MaintenanceOptions
         Compaction(arguments.Get(_mode)!, arguments.Get(_retention)!),
         arguments.Get(_bySize) == PortFlags.On,
         new ServerLimits(Math.Min(arguments.Get(_requestBytes), MaxRequestBytes), arguments.Get(_operations)),
-        Given(arguments.Get(_progress)) ?? Given(arguments.Get(_formerProgress)));
+        Given(arguments.Get(_progress[0])) ?? Given(arguments.Get(_progress[1])));
 
     public IEnumerable<string> Warnings(ServeArguments arguments) => arguments.Get(_requestBytes) > MaxRequestBytes
         ? [$"--max-request-bytes {arguments.Get(_requestBytes)} counts as {MaxRequestBytes}, which is the largest "
@@ -96,22 +97,13 @@ internal sealed class MaintenanceOptions
             : throw Wrong($"{Retention} '{retention}': it must be a number of hours, or a time such as 30m");
     }
 
-    private static Option<TimeSpan> Progress(string name, bool isHidden) => new(name)
-    {
-        Description = "How often a quiet watch gets a progress report, if it asked for them; by default every 10m.",
-        HelpName = "TIME",
-        Hidden = isHidden,
-        CustomParser = result =>
-        {
-            string text = CommonOptions.Text(result);
-            if (!DurationUnits.TryParse(text, out TimeSpan time)
-                || (time != TimeSpan.Zero && time < TimeSpan.FromMilliseconds(100)) || time > TimeSpan.FromDays(1))
-                result.AddError($"{name} '{text}': it must be a time from 100ms to 24h, such as 5m");
-            return time;
-        },
-    };
+    private static Option<TimeSpan?> Progress(string name, string description) => CommonOptions.Time(
+        name,
+        description,
+        time => time == TimeSpan.Zero || (time >= TimeSpan.FromMilliseconds(100) && time <= TimeSpan.FromDays(1)),
+        "it must be a time from 100ms to 24h, such as 5m");
 
-    private static TimeSpan? Given(TimeSpan interval) => interval == TimeSpan.Zero ? null : interval;
+    private static TimeSpan? Given(TimeSpan? interval) => interval == TimeSpan.Zero ? null : interval;
 
     private static CommandFailedException Wrong(string rule) => new($"{rule} (see tenure serve --help)", ExitCode.WrongUsage);
 }

@@ -20,11 +20,8 @@ internal sealed class ServeOptions
         CustomParser = result => CommonOptions.Name(result, "--name"),
     };
 
-    private readonly Option<string> _dataDirectory = new("--data-dir")
-    {
-        Description = "The directory for the member's data; by default NAME.tenure.",
-        CustomParser = result => CommonOptions.NotEmpty(result, "--data-dir"),
-    };
+    private readonly Option<string?> _dataDirectory = CommonOptions.Value(
+        "--data-dir", helpName: null, "The directory for the member's data; by default NAME.tenure.", CommonOptions.NotEmpty);
 
     private readonly Option<ServerUrl[]> _listenClient =
         CommonOptions.OwnUrls(
@@ -63,11 +60,11 @@ internal sealed class ServeOptions
         },
     };
 
-    private readonly Option<string> _token = new("--initial-cluster-token")
-    {
-        Description = "The cluster's token, which must differ between clusters that use the same addresses; by default tenure-cluster.",
-        CustomParser = result => CommonOptions.Name(result, "--initial-cluster-token"),
-    };
+    private readonly Option<string?> _token = CommonOptions.Value(
+        "--initial-cluster-token",
+        helpName: null,
+        "The cluster's token, which must differ between clusters that use the same addresses; by default tenure-cluster.",
+        CommonOptions.Name);
 
     private readonly Option<string> _state = CommonOptions.Choice(
         "--initial-cluster-state",
@@ -105,12 +102,8 @@ internal sealed class ServeOptions
         CustomParser = ReadLogLevel,
     };
 
-    private readonly Option<string?> _configFile = new(ConfigFile.Flag)
-    {
-        Description = "A configuration file of etcd, in YAML. With it, all other flags and variables are ignored.",
-        HelpName = "FILE",
-        CustomParser = CommonOptions.Text,
-    };
+    private readonly Option<string?> _configFile = CommonOptions.Value(
+        ConfigFile.Flag, "FILE", "A configuration file of etcd, in YAML. With it, all other flags and variables are ignored.");
 
     private readonly Option<string?> _ledger = CommonOptions.Ledger();
 

@@ -116,12 +116,7 @@ internal sealed class TlsOptions
         },
     };
 
-    private static Option<string?> File(string name, string description) => new(name)
-    {
-        Description = description,
-        HelpName = "FILE",
-        CustomParser = CommonOptions.Text,
-    };
+    private static Option<string?> File(string name, string description) => CommonOptions.Value(name, "FILE", description);
 
     private static Option<string[]?> Texts(string name, string description) => new(name)
     {

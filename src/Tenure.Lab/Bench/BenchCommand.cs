@@ -98,12 +98,8 @@ internal static class BenchCommand
         return command;
     }
 
-    private static Option<string> Shell(string name, string description) => new(name)
-    {
-        Description = description,
-        HelpName = "COMMAND",
-        CustomParser = result => CommonOptions.NotEmpty(result, name),
-    };
+    private static Option<string?> Shell(string name, string description) => CommonOptions.Value(
+        name, "COMMAND", description, CommonOptions.NotEmpty);
 
     private static string[] Items(string list) => [.. CommonOptions.List(list)!.Distinct()];
 

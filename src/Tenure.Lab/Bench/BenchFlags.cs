@@ -34,12 +34,8 @@ internal sealed class BenchFlags(int defaultRounds)
         CustomParser = result => CommonOptions.Name(result, "--prefix"),
     };
 
-    private readonly Option<string> _plot = new("--plot")
-    {
-        Description = "Draw the results into this SVG file.",
-        HelpName = "FILE",
-        CustomParser = result => CommonOptions.NewFile(result, "--plot"),
-    };
+    private readonly Option<string?> _plot = CommonOptions.Value(
+        "--plot", "FILE", "Draw the results into this SVG file.", CommonOptions.NewFile);
 
     public static CommandFailedException WrongUsage(string problem) => new(problem, ExitCode.WrongUsage);
 

@@ -60,12 +60,9 @@ internal static class CompareCommand
     private static Func<bool, CancellationToken, Task<int>> Ran(Func<bool, CancellationToken, int> run) =>
         (json, cancellationToken) => Task.FromResult(run(json, cancellationToken));
 
-    private static Option<string?> Svg() => new("--svg")
-    {
-        Description = "Draw the results into this SVG file.",
-        HelpName = "FILE",
-        CustomParser = result => CommonOptions.NewFile(result, "--svg"), // Checked before the comparison, which takes a while.
-    };
+    /// <summary>Its folder is checked before the comparison, which takes a while.</summary>
+    private static Option<string?> Svg() => CommonOptions.Value(
+        "--svg", "FILE", "Draw the results into this SVG file.", CommonOptions.NewFile);
 
     private static Argument<string[]> Protocols() => new("PROTOCOL")
     {

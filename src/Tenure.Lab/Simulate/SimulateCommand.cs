@@ -86,18 +86,10 @@ internal static class SimulateCommand
         Description = "Crash a member at every disk operation, in every possible way, and check what it reads after the restart.",
     };
 
-    private static Option<string?> Search() => new("--search")
-    {
-        Description = "Visit every state that can be reached within limits, and check each one. Shorter paths come first.",
-        HelpName = string.Join('|', Searches.Names),
-        CustomParser = result =>
-        {
-            string text = CommonOptions.Text(result);
-            if (!Searches.Names.Contains(text))
-                result.AddError($"--search '{text}': it must be one of {string.Join(", ", Searches.Names)}");
-            return text;
-        },
-    };
+    private static Option<string?> Search() => CommonOptions.OneOf(
+        "--search",
+        "Visit every state that can be reached within limits, and check each one. Shorter paths come first.",
+        [.. Searches.Names]);
 
     private static Option<ulong?> Seed() => new("--seed")
     {
