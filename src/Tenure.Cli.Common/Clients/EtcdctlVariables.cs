@@ -38,7 +38,7 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
         }
         catch (OptionsValidationException exception)
         {
-            throw Refused(string.Join("; ", exception.Failures));
+            throw new UsageException(string.Join("; ", exception.Failures));
         }
     }
 
@@ -47,7 +47,7 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
     public EtcdOptions Read(string[]? typed)
     {
         if (Text("ETCDCTL_AUTH_JWT_TOKEN") is not null)
-            throw Refused(
+            throw new UsageException(
                 "ETCDCTL_AUTH_JWT_TOKEN: a token would expire while the leader leads; set ETCDCTL_USER instead, and unset this variable");
         (string? user, string? password) = User();
         var etcd = new EtcdOptions
@@ -65,10 +65,10 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
 
         if (tlsRequirement is not null
             && etcd.Endpoints.Any(endpoint => endpoint.StartsWith("http://", StringComparison.OrdinalIgnoreCase)))
-            throw Refused($"{tlsRequirement} means TLS, so no endpoint may begin with http://");
+            throw new UsageException($"{tlsRequirement} means TLS, so no endpoint may begin with http://");
         if (Flag("ETCDCTL_INSECURE_SKIP_TLS_VERIFY") == true
             && etcd.Endpoints.Any(endpoint => endpoint.StartsWith("https://", StringComparison.OrdinalIgnoreCase)))
-            throw Refused("ETCDCTL_INSECURE_SKIP_TLS_VERIFY: the servers' certificates are always verified; "
+            throw new UsageException("ETCDCTL_INSECURE_SKIP_TLS_VERIFY: the servers' certificates are always verified; "
                 + "set ETCDCTL_CACERT to the certificate of the authority that signed them, and unset this variable");
         return etcd;
     }
@@ -76,7 +76,7 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
     private string[]? Endpoints()
     {
         if (Text("ETCDCTL_DISCOVERY_SRV") is not null)
-            throw Refused("ETCDCTL_DISCOVERY_SRV: members are not looked up in the DNS; set --endpoints instead");
+            throw new UsageException("ETCDCTL_DISCOVERY_SRV: members are not looked up in the DNS; set --endpoints instead");
         return CommonOptions.List(PlaceVariable.Read(CommonOptions.EndpointsVariable));
     }
 
@@ -90,7 +90,7 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
         if (Text("ETCDCTL_PASSWORD") is { } password) return (user, password);
         return user.Split(':', 2) is [var name, var rest]
             ? (name, rest)
-            : throw Refused("ETCDCTL_USER: write NAME:PASSWORD, or set the password in ETCDCTL_PASSWORD");
+            : throw new UsageException("ETCDCTL_USER: write NAME:PASSWORD, or set the password in ETCDCTL_PASSWORD");
     }
 
     /// <summary>The variable that makes etcd's client use TLS for an endpoint without a scheme.</summary>
@@ -105,11 +105,9 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
         null => null,
         "1" or "t" or "T" or "true" or "True" or "TRUE" => true,
         "0" or "f" or "F" or "false" or "False" or "FALSE" => false,
-        { } other => throw Refused($"{name} '{other}': it must be true or false"),
+        { } other => throw new UsageException($"{name} '{other}': it must be true or false"),
     };
 
     /// <summary>Reads a variable. As for etcd's client, an empty value counts as not set.</summary>
     private string? Text(string name) => variable(name) is { Length: > 0 } text ? text : null;
-
-    private static CommandFailedException Refused(string line) => new(line, ExitCode.WrongUsage);
 }

@@ -35,9 +35,7 @@ internal sealed record LeaderTransfer(MemberView From, MemberView To, TimeSpan T
     }
 
     private static MemberView Named(ClusterView view, string nameOrId) => view.Find(nameOrId)
-        ?? throw new CommandFailedException(
-            $"--to '{nameOrId}': the members are {string.Join(", ", view.Members.Select(member => member.Title))}",
-            ExitCode.WrongUsage);
+        ?? throw new UsageException($"--to '{nameOrId}': the members are {string.Join(", ", view.Members.Select(member => member.Title))}");
 
     private static MemberView Next(ClusterView view, MemberView leader)
     {

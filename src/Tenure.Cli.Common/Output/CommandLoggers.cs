@@ -27,7 +27,7 @@ internal static class CommandLoggers
         }
         catch (IOException exception)
         {
-            throw new CommandFailedException(exception.Message, ExitCode.WrongUsage);
+            throw new UsageException(exception.Message);
         }
     }
 }

@@ -11,7 +11,7 @@ internal static class PlaceVariable
     /// <summary>Returns the value; null if the variable is not set.</summary>
     /// <exception cref="CommandFailedException">The variable is set but empty.</exception>
     public static string? Read(string name) => Problem(name) is { } problem
-        ? throw new CommandFailedException(problem, ExitCode.WrongUsage)
+        ? throw new UsageException(problem)
         : Environment.GetEnvironmentVariable(name);
 
     /// <summary>What is wrong with the variable, in one line; null if nothing is.</summary>

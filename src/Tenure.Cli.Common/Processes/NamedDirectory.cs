@@ -30,6 +30,6 @@ internal static class NamedDirectory
     public static bool IsAboutThePath(Exception failure) =>
         failure is IOException and not FenceException or UnauthorizedAccessException;
 
-    public static CommandFailedException Refusal(string what, string path, Exception failure) => new(
-        $"cannot use the {what} '{path}': {(File.Exists(path) ? "it is a file" : failure.Message)}", ExitCode.WrongUsage);
+    public static UsageException Refusal(string what, string path, Exception failure) => new(
+        $"cannot use the {what} '{path}': {(File.Exists(path) ? "it is a file" : failure.Message)}");
 }

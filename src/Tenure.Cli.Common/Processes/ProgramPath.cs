@@ -18,7 +18,7 @@ internal static class ProgramPath
     {
         if (program.Contains('/') ? IsExecutable(program) : Search(program) is not null) return;
         string problem = program.Contains('/') ? "is not an executable file" : "is not in PATH";
-        throw new CommandFailedException($"the command '{program}' {problem}{Advice(program)}", ExitCode.WrongUsage);
+        throw new UsageException($"the command '{program}' {problem}{Advice(program)}");
     }
 
     /// <summary>Cron passes its command to a shell, so its users give the whole line as one argument.</summary>

@@ -38,9 +38,9 @@ internal sealed class AzureBlobsService() : RecordService("azure-blobs", Connect
 
     private BlobContainerClient Client(ParseResult parsed)
     {
-        string container = parsed.GetValue(Container) ?? throw WrongUsage($"--backend {Name}: set --container");
+        string container = parsed.GetValue(Container) ?? throw new UsageException($"--backend {Name}: set --container");
         if (!container.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '-'))
-            throw WrongUsage("--container: a name has only lowercase letters, digits and hyphens");
+            throw new UsageException("--container: a name has only lowercase letters, digits and hyphens");
         try
         {
             // The election retries by itself. The client's retries would turn the cause of a failure into a timeout.
@@ -49,7 +49,7 @@ internal sealed class AzureBlobsService() : RecordService("azure-blobs", Connect
         catch (Exception exception) when (exception is FormatException or ArgumentException)
         {
             // The exception's message may quote a part of the key.
-            throw WrongUsage(
+            throw new UsageException(
                 $"--backend {Name}: the connection string is not valid; it needs AccountName and AccountKey, or "
                 + "BlobEndpoint and SharedAccessSignature");
         }

@@ -18,6 +18,6 @@ internal static class ClockFlag
     public static async Task ThrowIfWrongAsync(LeaderElection election, CancellationToken cancellationToken)
     {
         if (await election.Clock.CheckAsync(cancellationToken) is { } objection && election.Clock.IsWrong)
-            throw new CommandFailedException(objection, ExitCode.WrongUsage);
+            throw new UsageException(objection);
     }
 }

@@ -90,5 +90,5 @@ internal sealed class ConsulVariables(Func<string, string?> variable)
             throw Refused(name, $"elections work only in 'default', but not in '{place}'");
     }
 
-    private static CommandFailedException Refused(string name, string why) => new($"--backend consul: {name}: {why}", ExitCode.WrongUsage);
+    private static UsageException Refused(string name, string why) => new($"--backend consul: {name}: {why}");
 }

@@ -65,7 +65,7 @@ internal abstract class ElectionService(string name, params Option[] where)
         string folder = new LocalOptions().Directory;
         if (folder.Length == 0)
         {
-            throw WrongUsage(
+            throw new UsageException(
                 "there is no folder for this machine's locks: neither XDG_STATE_HOME nor a home directory is known; "
                 + "set XDG_STATE_HOME to a folder that you can write to");
         }
@@ -79,8 +79,6 @@ internal abstract class ElectionService(string name, params Option[] where)
     /// a secret.
     /// </summary>
     protected abstract IEnumerable<string> Address(ParseResult parsed);
-
-    protected static CommandFailedException WrongUsage(string problem) => new(problem, ExitCode.WrongUsage);
 
     /// <summary>The values of an option that accepts several.</summary>
     protected static string[]? Given(ParseResult parsed, Option<string[]> option) =>
@@ -110,8 +108,7 @@ internal abstract class ElectionService<TOptions>(string name, ElectionService<T
         }
         catch (OptionsValidationException exception)
         {
-            throw new CommandFailedException(
-                $"--backend {Name}: {string.Join("; ", exception.Failures.Select(Typed))}", ExitCode.WrongUsage);
+            throw new UsageException($"--backend {Name}: {string.Join("; ", exception.Failures.Select(Typed))}");
         }
     }
 

@@ -76,5 +76,5 @@ internal sealed class EmbeddedService()
         return peers;
     }
 
-    private CommandFailedException Wrong(string problem) => new($"--backend {Name}: {problem}", ExitCode.WrongUsage);
+    private UsageException Wrong(string problem) => new($"--backend {Name}: {problem}");
 }

@@ -11,7 +11,7 @@ internal sealed class MySqlService() : SqlService("mysql", "Server=db;Database=a
         MySqlConnectionStringBuilder settings = new(connectionString);
         return settings.Server.Length > 0
             ? $"{settings.Server}:{settings.Port}/{settings.Database}"
-            : throw WrongUsage($"--backend {Name}: the connection string must set Server");
+            : throw new UsageException($"--backend {Name}: the connection string must set Server");
     }
 
     protected override DbConnection CreateConnection(string connectionString) => new MySqlConnection(connectionString);

@@ -44,8 +44,7 @@ internal sealed class PostgresService()
         PostgresOptions postgres = new()
         {
             ConnectionString = PostgresVariables.Complete(parsed.GetValue(Connection) ?? PlaceVariable.Read("TENURE_POSTGRES"))
-                ?? throw new CommandFailedException(
-                    "set --connection or TENURE_POSTGRES to the connection string of PostgreSQL", ExitCode.WrongUsage),
+                ?? throw new UsageException("set --connection or TENURE_POSTGRES to the connection string of PostgreSQL"),
             // Only a candidate raises a fence. Other commands may name a table that is in another database.
             FenceTable = options is null ? null : parsed.GetValue(FenceTable),
         };

@@ -44,7 +44,7 @@ internal static class PostgresVariables
 
         Refuse(Safeguards, "set the security of the connection in the connection string");
         if (Variable("PGSSLROOTCERT") == "system")
-            throw Wrong("PGSSLROOTCERT 'system': it must be a file of certificates; "
+            throw new UsageException("PGSSLROOTCERT 'system': it must be a file of certificates; "
                 + "to trust the system's certificates, unset it and set PGSSLMODE=verify-full");
         if (!connection.ShouldSerialize("SSL Mode") && Variable("PGSSLMODE") is { } mode) connection.SslMode = Mode(mode);
         if (!connection.ShouldSerialize("Channel Binding") && Variable("PGCHANNELBINDING") is { } binding)
@@ -62,7 +62,8 @@ internal static class PostgresVariables
     {
         if (ports.Any(port => !ushort.TryParse(port, out ushort number) || number == 0)
             || (ports.Length > 1 && ports.Length != hosts.Length))
-            throw Wrong($"PGPORT '{string.Join(',', ports)}': it must be one port from 1 to 65535, or one for each host of PGHOST");
+            throw new UsageException(
+                $"PGPORT '{string.Join(',', ports)}': it must be one port from 1 to 65535, or one for each host of PGHOST");
         if (ports.Length == 1) connection.Port = ushort.Parse(ports[0]);
         connection.Host = string.Join(',', ports.Length > 1 ? hosts.Zip(ports, (host, port) => $"{host}:{port}") : hosts);
         if (Variable("PGDATABASE") is { } database) connection.Database ??= database;
@@ -83,15 +84,13 @@ internal static class PostgresVariables
         text.All(letter => char.IsAsciiLetterLower(letter) || letter == '-')
             && Enum.TryParse(text.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out T value)
             ? value
-            : throw Wrong($"{name} '{text}': it must be one of {choices}");
+            : throw new UsageException($"{name} '{text}': it must be one of {choices}");
 
     private static void Refuse(string[] names, string instead)
     {
         if (names.FirstOrDefault(name => Variable(name) is not null) is { } set)
-            throw Wrong($"{set} is set, but it is not supported here; unset it and {instead}");
+            throw new UsageException($"{set} is set, but it is not supported here; unset it and {instead}");
     }
 
     private static string? Variable(string name) => ElectionService.Variable(name);
-
-    private static CommandFailedException Wrong(string problem) => new(problem, ExitCode.WrongUsage);
 }

@@ -37,7 +37,7 @@ internal abstract class RecordService(string name, params Option[] where) : Elec
         }
         catch (OptionsValidationException exception)
         {
-            throw WrongUsage($"--backend {Name}: {string.Join("; ", exception.Failures)}");
+            throw new UsageException($"--backend {Name}: {string.Join("; ", exception.Failures)}");
         }
     }
 
@@ -59,7 +59,7 @@ internal abstract class RecordService(string name, params Option[] where) : Elec
         }
         catch (ArgumentException exception)
         {
-            throw WrongUsage($"--key-prefix: {exception.Message}");
+            throw new UsageException($"--key-prefix: {exception.Message}");
         }
     }
 
@@ -68,5 +68,5 @@ internal abstract class RecordService(string name, params Option[] where) : Elec
     protected string ConnectionString(ParseResult parsed) =>
         parsed.GetValue(Connection)
         ?? PlaceVariable.Read(ConnectionVariable)
-        ?? throw WrongUsage($"--backend {Name}: set --connection or {ConnectionVariable} to the connection string");
+        ?? throw new UsageException($"--backend {Name}: set --connection or {ConnectionVariable} to the connection string");
 }

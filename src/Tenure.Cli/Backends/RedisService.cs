@@ -37,7 +37,7 @@ internal sealed class RedisService() : RecordService("redis", Connection, KeyPre
         if (RedisConnectionString.Problem(redis.ConnectionString) is { } problem)
         {
             string source = parsed.GetValue(Connection) is null ? ConnectionVariable : Connection.Name;
-            throw WrongUsage($"--backend {Name}: {source}: {problem}");
+            throw new UsageException($"--backend {Name}: {source}: {problem}");
         }
 
         redis.KeyPrefix = parsed.GetValue(KeyPrefix) ?? redis.KeyPrefix;

@@ -30,10 +30,10 @@ internal sealed class S3Service(Option<string[]> endpoints) : RecordService("s3"
 
     private string BucketName(ParseResult parsed)
     {
-        string bucket = parsed.GetValue(Bucket) ?? throw WrongUsage($"--backend {Name}: set --bucket");
+        string bucket = parsed.GetValue(Bucket) ?? throw new UsageException($"--backend {Name}: set --bucket");
         return bucket.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' or '_')
             ? bucket
-            : throw WrongUsage("--bucket: it must be a bucket's name, not a URL or a path");
+            : throw new UsageException("--bucket: it must be a bucket's name, not a URL or a path");
     }
 
     /// <summary>Returns null for Amazon S3 itself.</summary>
@@ -43,13 +43,13 @@ internal sealed class S3Service(Option<string[]> endpoints) : RecordService("s3"
         {
             null => PlaceVariable.Read("AWS_ENDPOINT_URL_S3") ?? PlaceVariable.Read("AWS_ENDPOINT_URL"),
             [var one] => one,
-            _ => throw WrongUsage($"--endpoints: --backend {Name} takes one URL"),
+            _ => throw new UsageException($"--endpoints: --backend {Name} takes one URL"),
         };
         if (text is null) return null;
         return Uri.TryCreate(text, UriKind.Absolute, out Uri? url)
             && url is { Scheme: "http" or "https", UserInfo: "", Query: "" }
             ? url
-            : throw WrongUsage($"--backend {Name}: the endpoint must be an http or https URL without a user or query");
+            : throw new UsageException($"--backend {Name}: the endpoint must be an http or https URL without a user or query");
     }
 
     private AmazonS3Client Client(Uri? endpoint)
@@ -68,7 +68,7 @@ internal sealed class S3Service(Option<string[]> endpoints) : RecordService("s3"
         }
         catch (AmazonClientException exception)
         {
-            throw WrongUsage($"--backend {Name}: {exception.Message.Split('\n')[0].TrimEnd('.')}; check AWS_REGION");
+            throw new UsageException($"--backend {Name}: {exception.Message.Split('\n')[0].TrimEnd('.')}; check AWS_REGION");
         }
     }
 }

@@ -42,7 +42,7 @@ internal abstract class SqlService(string name, string example) : RecordService(
         catch (Exception exception) when (exception is ArgumentException or FormatException or OverflowException)
         {
             // The driver's message may quote a part of the password.
-            throw WrongUsage($"--backend {Name}: the connection string has an unknown key or an invalid value; "
+            throw new UsageException($"--backend {Name}: the connection string has an unknown key or an invalid value; "
                 + $"write it as {example}");
         }
     }
@@ -52,6 +52,6 @@ internal abstract class SqlService(string name, string example) : RecordService(
         string table = parsed.GetValue(PostgresService.Table) ?? new SqlElectionOptions().Table;
         return FenceTable.IsName(table)
             ? table
-            : throw WrongUsage($"--table '{table}': it must be table or schema.table, with letters, digits and _");
+            : throw new UsageException($"--table '{table}': it must be table or schema.table, with letters, digits and _");
     }
 }

@@ -22,7 +22,7 @@ internal sealed class SqliteService() : SqlService("sqlite", "Data Source=electi
     {
         SqliteConnectionStringBuilder settings = new(connectionString);
         return settings.DataSource is "" or ":memory:" || settings.Mode == SqliteOpenMode.Memory
-            ? throw WrongUsage($"--backend {Name}: Data Source must name a file, or each process would elect itself")
+            ? throw new UsageException($"--backend {Name}: Data Source must name a file, or each process would elect itself")
             : settings.DataSource.StartsWith("file:", StringComparison.Ordinal)
                 ? settings.DataSource
                 : Path.GetFullPath(settings.DataSource);
@@ -30,7 +30,7 @@ internal sealed class SqliteService() : SqlService("sqlite", "Data Source=electi
 
     protected override DbConnection CreateConnection(string connectionString) => IsLoaded.Value
         ? new SqliteConnection(connectionString)
-        : throw WrongUsage($"--backend {Name} needs the library {Library}; {Advice}");
+        : throw new UsageException($"--backend {Name} needs the library {Library}; {Advice}");
 
     private static bool Load()
     {

@@ -51,6 +51,5 @@ internal sealed class ZooKeeperVariables(Func<string, string?> variable)
     private bool RequiresTls(string flags) =>
         variable(flags)?.Contains("-Dzookeeper.client.secure=true", StringComparison.OrdinalIgnoreCase) == true;
 
-    private static CommandFailedException Refused(string name, string why) =>
-        new($"--backend zookeeper: {name}: {why}", ExitCode.WrongUsage);
+    private static UsageException Refused(string name, string why) => new($"--backend zookeeper: {name}: {why}");
 }

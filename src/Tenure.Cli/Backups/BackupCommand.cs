@@ -44,7 +44,7 @@ internal static class BackupCommand
             if (BackupOutput.IsStandard(file))
             {
                 if (!Console.IsOutputRedirected)
-                    throw new CommandFailedException("standard output is a terminal; redirect it, or name a file", ExitCode.WrongUsage);
+                    throw new UsageException("standard output is a terminal; redirect it, or name a file");
                 // Nothing but the backup may go there.
                 Console.SetOut(Console.Error);
             }
@@ -73,9 +73,8 @@ internal static class BackupCommand
         if (words[0] != word) return false;
         // A wrong guess would either replace the backup, or report success without having saved one.
         if (words.Length == 2 && FileKinds.IsDataDirectory(word))
-            throw new CommandFailedException(
-                $"'{word}' is also a data directory here; write ./{word} to save it, or {word} the file from another working directory",
-                ExitCode.WrongUsage);
+            throw new UsageException(
+                $"'{word}' is also a data directory here; write ./{word} to save it, or {word} the file from another working directory");
         return true;
     }
 
@@ -128,10 +127,9 @@ internal static class BackupCommand
             await foreach (SnapshotResponse part in member.Client.SnapshotAsync(cancellationToken))
             {
                 if (last is null && !BackupHeader.TryRead(part.Blob.Span, out _, out _))
-                    throw new CommandFailedException(
+                    throw new UsageException(
                         $"{member.Url} is not a member of tenure serve: "
-                        + "use tenure import to move an etcd, or etcdctl snapshot save to restore it as an etcd",
-                        ExitCode.WrongUsage);
+                        + "use tenure import to move an etcd, or etcdctl snapshot save to restore it as an etcd");
                 if (last is not null) digest.AppendData(last);
                 last = part.Blob.ToByteArray();
                 revision = part.Header.Revision;

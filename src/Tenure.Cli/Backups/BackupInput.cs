@@ -33,7 +33,7 @@ internal static class BackupInput
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new CommandFailedException($"cannot read {name}: {exception.Message}", ExitCode.WrongUsage);
+            throw new UsageException($"cannot read {name}: {exception.Message}");
         }
     }
 
@@ -41,6 +41,5 @@ internal static class BackupInput
         ? $"{fault}; use the version that wrote it, or another backup if this one is damaged"
         : $"{fault}; copy it again from its source, or use another backup";
 
-    private static CommandFailedException Refusal(string name, string reason) =>
-        new($"{name} cannot be restored: {reason}", ExitCode.WrongUsage);
+    private static UsageException Refusal(string name, string reason) => new($"{name} cannot be restored: {reason}");
 }

@@ -18,8 +18,7 @@ internal static class BackupVerification
     public static async Task<int> RunAsync(string[] files, bool json, CancellationToken cancellationToken)
     {
         if (files is not [var file])
-            throw new CommandFailedException(
-                $"'{Name}' needs one FILE, or - for standard input; to save to a file named {Word}, write ./{Word}", ExitCode.WrongUsage);
+            throw new UsageException($"'{Name}' needs one FILE, or - for standard input; to save to a file named {Word}, write ./{Word}");
 
         Backup backup = await BackupInput.ReadAsync(file, Name, cancellationToken);
         StoreRoot store = backup.Store;

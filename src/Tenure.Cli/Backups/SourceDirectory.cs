@@ -55,6 +55,5 @@ internal static class SourceDirectory
             Warning.Say($"the cluster of '{path}' had the alarm CORRUPT, so the data of this member may be wrong");
     }
 
-    private static CommandFailedException Refusal(string path, string reason) =>
-        new($"cannot save '{path}': {reason}", ExitCode.WrongUsage);
+    private static UsageException Refusal(string path, string reason) => new($"cannot save '{path}': {reason}");
 }

@@ -92,7 +92,7 @@ internal sealed class SourceMember(MemberClient client) : IDisposable
     }
 
     public CommandFailedException Failure(EtcdException exception) => exception.GetBaseException() is OutOfMemoryException
-        ? new(MemoryBudget.TooSmall, ExitCode.WrongUsage)
+        ? new UsageException(MemoryBudget.TooSmall)
         : new($"{Url}: {EtcdctlVariables.Explain(exception)}");
 
     public void Dispose() => client.Dispose();

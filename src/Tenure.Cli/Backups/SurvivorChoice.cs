@@ -17,7 +17,8 @@ internal static class SurvivorChoice
 
     public static async Task<int> RunAsync(string[] files, bool json, CancellationToken cancellationToken)
     {
-        if (files.Length == 0) throw Refusal($"'{Name}' needs one FILE for each survivor; to save to a file named {Word}, write ./{Word}");
+        if (files.Length == 0)
+            throw new UsageException($"'{Name}' needs one FILE for each survivor; to save to a file named {Word}, write ./{Word}");
         List<Survivor> survivors = [];
         foreach (string file in files.Distinct()) survivors.Add(await ReadAsync(file, cancellationToken));
         Survivor[] ranked = [.. survivors.OrderByDescending(each => each.Source.Last).ThenBy(each => each.Source.IsPartial)];
@@ -48,7 +49,7 @@ internal static class SurvivorChoice
     private static async Task<Survivor> ReadAsync(string file, CancellationToken cancellationToken)
     {
         Backup backup = await BackupInput.ReadAsync(file, Name, cancellationToken);
-        BackupSource source = backup.Source ?? throw Refusal(
+        BackupSource source = backup.Source ?? throw new UsageException(
             $"{BackupInput.NameOf(file)} does not say where its member's log ends, because it comes from a running member, an "
             + "import or an earlier version; stop the member, and run `tenure backup DATA-DIR FILE` with this version");
         StoreRoot store = backup.Store;
@@ -61,11 +62,11 @@ internal static class SurvivorChoice
         foreach ((Survivor one, Survivor other) in ranked.Zip(ranked.Skip(1)))
         {
             if (one.ClusterId != other.ClusterId)
-                throw Refusal(
+                throw new UsageException(
                     $"{one.Title} is from cluster {one.ClusterId:x} and {other.Title} from cluster {other.ClusterId:x}; a restore "
                     + "or --force-new-cluster begins a new one, so name only backups of the cluster that clients used last");
             if (one.Source.Last == other.Source.Last && one.Hash != other.Hash)
-                throw Refusal(
+                throw new UsageException(
                     $"{one.Title} and {other.Title} end with the same entry but have different data, so one is corrupt or from an "
                     + "earlier cluster with the same id; restore each to see its keys, and leave the wrong one out");
         }
@@ -88,8 +89,6 @@ internal static class SurvivorChoice
         ["partial"] = survivor.Source.IsPartial,
         ["revision"] = survivor.Revision.Value,
     };
-
-    private static CommandFailedException Refusal(string message) => new(message, ExitCode.WrongUsage);
 
     private sealed record Survivor(string File, BackupSource Source, ulong ClusterId, Revision Revision, ulong Hash, bool HasCorruptAlarm)
     {

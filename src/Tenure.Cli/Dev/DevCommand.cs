@@ -83,8 +83,7 @@ internal static class DevCommand
     private static void MustBeFree(int[] ports)
     {
         foreach (int taken in ports.Where(port => !FreePorts.IsFree(port)))
-            throw new CommandFailedException(
-                $"another process uses port {taken}; with --base-port 0 the command uses free ports", ExitCode.WrongUsage);
+            throw new UsageException($"another process uses port {taken}; with --base-port 0 the command uses free ports");
     }
 
     /// <summary>

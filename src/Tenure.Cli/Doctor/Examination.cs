@@ -97,10 +97,9 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
         EtcdCredentials? forOthers = ProbeAt(responding.Url).Client.CanLogIn ? _credentials : null;
         if (forOthers is not null && Array.Find(advertised, url => url.Scheme != "https") is { } open)
         {
-            throw new CommandFailedException(
+            throw new UsageException(
                 $"{open.GetLeftPart(UriPartial.Authority)} is a member with plain HTTP, and gets the password of '{options.UserName}' "
-                    + "only if you name it: write the URLs of all members",
-                ExitCode.WrongUsage);
+                    + "only if you name it: write the URLs of all members");
         }
 
         ClusterView view = ClusterView.Of(cluster, [.. named, .. await QueryAllAsync(advertised, forOthers)]);
@@ -123,7 +122,7 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
     }
 
     private CommandFailedException NoResponse(MemberResponse[] queried) => _probes.Find(probe => probe.OtherServer is not null) is { } other
-        ? new CommandFailedException($"{other.Client.Url}: {other.OtherServer}", ExitCode.WrongUsage)
+        ? new UsageException($"{other.Client.Url}: {other.OtherServer}")
         : MemberResponse.NoneResponds(queried);
 
     private async Task<MemberSnapshot> ReadPagesAsync(MemberView view)

@@ -161,7 +161,7 @@ internal static class FenceSqlCommand
         }
         catch (Exception exception) when (exception is ArgumentException or NotSupportedException)
         {
-            throw new CommandFailedException(exception.Message, ExitCode.WrongUsage);
+            throw new UsageException(exception.Message);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Tenure.Cli.Backends;
 using Tenure.Cli.Parsing;
 using Tenure.Cli.Processes;
 
@@ -11,7 +12,7 @@ internal sealed class FenceTokenOptions
     {
         Description = "The token's number, or the whole token such as election#42@holder; by default $TENURE_TOKEN.",
         HelpName = "N",
-        DefaultValueFactory = result => FromEnvironment("TENURE_TOKEN") is { } text ? Parse(text, result.AddError) : null,
+        DefaultValueFactory = result => ElectionService.Variable("TENURE_TOKEN") is { } text ? Parse(text, result.AddError) : null,
         CustomParser = result => Parse(CommonOptions.Text(result), result.AddError),
     };
 
@@ -23,9 +24,9 @@ internal sealed class FenceTokenOptions
     /// <summary>Reads the options. The result returns the token for a directory, whose election counts if the user named none.</summary>
     public Func<FencedDirectory, CancellationToken, Task<FencingToken>> Read(ParseResult parsed)
     {
-        TokenText text = parsed.GetValue(_token) ?? throw new CommandFailedException("set --token or $TENURE_TOKEN", ExitCode.WrongUsage);
-        string? scope = parsed.GetValue(_scope) ?? FromEnvironment("TENURE_SCOPE");
-        string holder = parsed.GetValue(_holder) ?? FromEnvironment("TENURE_HOLDER") ?? Posix.UserName;
+        TokenText text = parsed.GetValue(_token) ?? throw new UsageException("set --token or $TENURE_TOKEN");
+        string? scope = parsed.GetValue(_scope) ?? ElectionService.Variable("TENURE_SCOPE");
+        string holder = parsed.GetValue(_holder) ?? ElectionService.Variable("TENURE_HOLDER") ?? Posix.UserName;
         return async (directory, cancellationToken) =>
             text.Whole ?? FencingToken.Create(scope ?? (await directory.GetStatusAsync(cancellationToken)).Scope, text.Number, holder);
     }
@@ -39,7 +40,4 @@ internal sealed class FenceTokenOptions
         complain($"--token '{text}': it must be a whole number above zero, or a whole token such as election#42@holder");
         return null;
     }
-
-    private static string? FromEnvironment(string name) =>
-        Environment.GetEnvironmentVariable(name) is { Length: > 0 } text ? text : null;
 }

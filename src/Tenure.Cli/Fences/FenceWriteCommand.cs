@@ -69,7 +69,7 @@ internal static class FenceWriteCommand
         }
         catch (ArgumentException exception)
         {
-            throw new CommandFailedException(exception.Message, ExitCode.WrongUsage);
+            throw new UsageException(exception.Message);
         }
     }
 
@@ -117,7 +117,7 @@ internal static class FenceWriteCommand
         string advice = FencedDirectory.Create(directory, options: null).IsProvisioned
             ? $"name a file in it, as in {Path.Combine(directory, "FILE")}"
             : "name a file in a directory with a fence";
-        return new CommandFailedException($"'{directory}' is a directory: {advice}", ExitCode.WrongUsage);
+        return new UsageException($"'{directory}' is a directory: {advice}");
     }
 
     private static string Explain(FenceRefusedException refused) => refused.Problem == FenceProblem.StaleToken

@@ -51,9 +51,8 @@ internal static class LiftCommand
     {
         ElectionService service = ElectionPlace.Of(parsed);
         if (service.IsOfCandidates)
-            throw new CommandFailedException(
-                $"--backend {service.Name}: only members can lift tokens; start them with 'tenure run --tokens-above {above}'",
-                ExitCode.WrongUsage);
+            throw new UsageException(
+                $"--backend {service.Name}: only members can lift tokens; start them with 'tenure run --tokens-above {above}'");
 
         LeaderElectionOptions options = new() { TokensAbove = above };
         options.CandidateId = $"lift-{options.CandidateId}";

@@ -39,8 +39,8 @@ internal static class MemberChange
         return list.Members.FirstOrDefault(member => member.Name == nameOrId)
             ?? list.Members.FirstOrDefault(
                 member => string.Equals($"{member.ID:x}", nameOrId.TrimStart('0'), StringComparison.OrdinalIgnoreCase))
-            ?? throw new CommandFailedException(
-                $"no member is called '{nameOrId}': the members are {string.Join(", ", list.Members.Select(Title))}", ExitCode.WrongUsage);
+            ?? throw new UsageException(
+                $"no member is called '{nameOrId}': the members are {string.Join(", ", list.Members.Select(Title))}");
     }
 
     /// <summary>The member's name; its id if it has not started yet and has no name.</summary>

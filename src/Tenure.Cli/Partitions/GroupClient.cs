@@ -52,7 +52,7 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
         {
             NameTableView? names = (await AddNamesAsync(view, cancellationToken)).Names;
             if (names is null || names.Find(name) is not null) throw;
-            throw WrongUsage($"{refusal.Message}, and {names.DescribeMissing(name)}");
+            throw new UsageException($"{refusal.Message}, and {names.DescribeMissing(name)}");
         }
     }
 
@@ -205,10 +205,7 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
         return partitions.Any(partition => draft.Successors[partition] != GroupState.Nobody);
     }
 
-    private static CommandFailedException WrongUsage(string problem) => new(problem, ExitCode.WrongUsage);
-
-    private CommandFailedException NoGroup() =>
-        WrongUsage($"{Missing}: check the name and the backend; a group exists when a member has joined it");
+    private UsageException NoGroup() => new($"{Missing}: check the name and the backend; a group exists when a member has joined it");
 
     /// <summary>The name of a member with an address ends with that address, which the user may omit.</summary>
     private static bool HasName(GroupMember member, string name) =>
@@ -219,9 +216,9 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
         .ToArray() switch
     {
         [var only] => only,
-        [] => throw WrongUsage(
+        [] => throw new UsageException(
             $"'{Name}' has no member '{name}'{(seat is null ? "" : $" on seat {seat}")}; `tenure partitions {Name}` lists the members"),
-        var several => throw WrongUsage(
+        var several => throw new UsageException(
             $"{several.Length} members of '{Name}' have the name '{name}'; "
             + $"add --seat with one of {string.Join(", ", several.Select(member => member.Seat).Order())}"),
     };

@@ -122,7 +122,7 @@ internal sealed class GroupView(string name, GroupSnapshot group, IReadOnlyColle
     public (bool HasOwner, string Line, JsonObject Values) OwnerOf(string key)
     {
         if (Layout is not { Count: > 0, Hash: GroupLayout.KnownHash })
-            throw new CommandFailedException($"a key has no partition in '{name}', which has {Layout}", ExitCode.WrongUsage);
+            throw new UsageException($"a key has no partition in '{name}', which has {Layout}");
         int partition = group.PartitionOf(key);
         GroupMember? owner = group.OwnerOf(partition) is { } listed && !expired.Contains(listed) ? listed : null;
         JsonObject values = new()

@@ -38,12 +38,14 @@ internal static class FencePlace
     public static DbDataSource? Open(ParseResult parsed)
     {
         string? text = parsed.GetValue(Connection);
-        if (parsed.GetValue(None)) return text is null ? null : throw WrongUsage($"set only one of {Connection.Name} and {None.Name}");
+        if (parsed.GetValue(None))
+            return text is null ? null : throw new UsageException($"set only one of {Connection.Name} and {None.Name}");
 
         text ??= PlaceVariable.Read(Variable);
         ISqlService? backend = ElectionPlace.Of(parsed) as ISqlService;
         ISqlService database = Databases.FirstOrDefault(each => each.Name == parsed.GetValue(Database)) ?? backend ?? Databases[0];
-        if (text is null && database.Name != backend?.Name) throw WrongUsage($"--backend {ElectionPlace.Of(parsed).Name}: {Advice}");
+        if (text is null && database.Name != backend?.Name)
+            throw new UsageException($"--backend {ElectionPlace.Of(parsed).Name}: {Advice}");
         try
         {
             return new Source(database.Connector(parsed, text));
@@ -52,12 +54,10 @@ internal static class FencePlace
             exception is ArgumentException or FormatException or OverflowException or KeyNotFoundException or InvalidCastException)
         {
             // The driver's message may quote a part of the password.
-            throw WrongUsage($"{(text is null ? ElectionService.Connection : Connection).Name}: as a connection string of "
+            throw new UsageException($"{(text is null ? ElectionService.Connection : Connection).Name}: as a connection string of "
                 + $"{database.Name}, it lacks the server, or has an unknown key or an invalid value");
         }
     }
-
-    private static CommandFailedException WrongUsage(string problem) => new(problem, ExitCode.WrongUsage);
 
     private sealed class Source(Func<DbConnection> connect) : DbDataSource
     {

@@ -66,7 +66,7 @@ internal static class RepairCommand
     {
         ElectionService service = ElectionPlace.Of(parsed);
         if (service.IsOfCandidates)
-            throw new CommandFailedException($"--backend {service.Name}: only its members can repair it", ExitCode.WrongUsage);
+            throw new UsageException($"--backend {service.Name}: only its members can repair it");
         await using DbDataSource? fences = FencePlace.Open(parsed);
         using StoredApplication application = new(parsed, fences);
         try
@@ -79,7 +79,7 @@ internal static class RepairCommand
         }
         catch (LeaderElectionException refusal) when (!refusal.IsTransient)
         {
-            throw new CommandFailedException(refusal.Message, ExitCode.WrongUsage);
+            throw new UsageException(refusal.Message);
         }
         catch (Exception exception) when (exception is DbException or FenceException)
         {

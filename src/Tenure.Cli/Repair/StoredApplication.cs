@@ -37,7 +37,7 @@ internal sealed class StoredApplication(ParseResult parsed, DbDataSource? fences
         List<Found> found = [];
         foreach (string name in roots) found.Add(await FindAsync(store, name, catalog, cancellationToken));
         if (found.Find(each => each.IsKnown == false) is { } missing && (names is not [] || !found.Any(each => each.IsKnown == true)))
-            throw WrongUsage($"there is no '{missing.Target.Name}' {Unknown}");
+            throw new UsageException($"there is no '{missing.Target.Name}' {Unknown}");
 
         RepairPlanner planner = new(choices);
         HashSet<string> done = [];
@@ -49,15 +49,13 @@ internal sealed class StoredApplication(ParseResult parsed, DbDataSource? fences
 
         if (names is []) await AddUnfencedAsync(store, done, planner, cancellationToken);
         RepairPlan plan = planner.ToPlan();
-        return plan.Compared > 0 ? plan : throw WrongUsage($"there is no job {Unknown}");
+        return plan.Compared > 0 ? plan : throw new UsageException($"there is no job {Unknown}");
     }
 
     public void Dispose()
     {
         foreach (LeaderElection election in _opened) election.Dispose();
     }
-
-    private static CommandFailedException WrongUsage(string problem) => new(problem, ExitCode.WrongUsage);
 
     /// <summary>Returns null if the backend keeps no trace of an election while nobody leads it.</summary>
     private static async Task<bool?> HasLeaseAsync(LeaderElection owner, CancellationToken cancellationToken)
@@ -99,13 +97,13 @@ internal sealed class StoredApplication(ParseResult parsed, DbDataSource? fences
         try
         {
             FenceCatalog catalog = await fence.ReadCatalogAsync(connection, cancellationToken);
-            return catalog.HasTokens ? catalog : throw WrongUsage(
+            return catalog.HasTokens ? catalog : throw new UsageException(
                 $"no leader has ever used a fence in {database}; if you have created it anew, pass --no-fence, "
                 + "and otherwise name the database of the fences with --fence-connection");
         }
         catch (DbException exception) when (fence.Classify(connection, exception) == SqlErrorKind.NoTable)
         {
-            throw WrongUsage($"{database} has no table {_options.Table}; {FencePlace.Advice}");
+            throw new UsageException($"{database} has no table {_options.Table}; {FencePlace.Advice}");
         }
     }
 
@@ -125,11 +123,11 @@ internal sealed class StoredApplication(ParseResult parsed, DbDataSource? fences
         HashSet<string> elections = await RepairPlanner.FindElectionsAsync(owner, cancellationToken);
         bool hasJobs = elections.Count > 1 || await owner.OpenRecord(ScheduleFormat.Key).ReadAsync(cancellationToken) is not null;
         if (fences is not null && !hasJobs && !catalog.Elections.Contains(name))
-            throw WrongUsage($"{_options.Table} has no fence of '{name}'; check the name and the database");
+            throw new UsageException($"{_options.Table} has no fence of '{name}'; check the name and the database");
         bool? isKnown = hasJobs || fences is null || catalog.Jobs.Contains(name) ? hasJobs : await HasLeaseAsync(owner, cancellationToken);
         elections.UnionWith(catalog.Jobs[name]);
         if (fences is not null && !elections.Overlaps(catalog.Elections))
-            throw WrongUsage($"{_options.Table} has no fence of '{name}'; {FencePlace.Advice}");
+            throw new UsageException($"{_options.Table} has no fence of '{name}'; {FencePlace.Advice}");
         return new(new(owner, FencesOf(name, isGroup: false), clock) { HasJobs = true }, elections, isKnown);
     }
 

@@ -66,7 +66,7 @@ internal static class RestoreCommand
         command.SetAction(async (parsed, cancellationToken) =>
         {
             if (parsed.GetValue(logDirectory) is { Length: > 0 })
-                throw new CommandFailedException("--wal-dir: the log is always in --data-dir, so leave this flag out", ExitCode.WrongUsage);
+                throw new UsageException("--wal-dir: the log is always in --data-dir, so leave this flag out");
             ServeSettings settings = ServeOptions.ReadFlags([
                 .. flags.Where(flag => parsed.GetValue(flag) is not null).SelectMany(flag => new[] { flag.Name, parsed.GetValue(flag)! })]);
             StoreRoot store = await RestoreAsync(parsed.GetValue(file)!, settings, parsed.GetValue(rise), cancellationToken);

@@ -96,6 +96,5 @@ internal static class RestoreDirectory
 
     private static bool IsWritten(string name) => name == DirectoryMarks.Restoring || NewCluster.IsData(name);
 
-    private static CommandFailedException Refusal(string path, string problem, string advice) =>
-        new($"--data-dir '{path}' {problem}: {advice}", ExitCode.WrongUsage);
+    private static UsageException Refusal(string path, string problem, string advice) => new($"--data-dir '{path}' {problem}: {advice}");
 }

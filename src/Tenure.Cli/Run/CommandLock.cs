@@ -39,10 +39,9 @@ internal sealed class CommandLock(string path)
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new CommandFailedException(
+            throw new UsageException(
                 "cannot create the folder for this machine's locks; set XDG_STATE_HOME to a folder that you can write "
-                + $"to: {exception.Message.TrimEnd('.')}",
-                ExitCode.WrongUsage);
+                + $"to: {exception.Message.TrimEnd('.')}");
         }
     }
 

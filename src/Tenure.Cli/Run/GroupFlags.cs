@@ -56,7 +56,7 @@ internal static class GroupFlags
 
         // A problem begins with the name of the library's option, which the user has not typed.
         return options.Problems().Concat(GroupOptions.ProblemsOf(group, election)).FirstOrDefault() is { } problem
-            ? throw new CommandFailedException(problem.Split(": ", 2)[^1].TrimEnd('.'), ExitCode.WrongUsage)
+            ? throw new UsageException(problem.Split(": ", 2)[^1].TrimEnd('.'))
             : options;
     }
 }

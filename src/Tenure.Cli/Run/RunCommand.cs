@@ -129,10 +129,9 @@ internal static class RunCommand
         GroupOptions? group = GroupFlags.Read(parsed, name, options);
         if (schedule is not null || group is not null) ProgramPath.Check(words[0]);
         if (!waits && service.IsOfCandidates)
-            throw new CommandFailedException(
+            throw new UsageException(
                 $"--no-wait does not work with --backend {service.Name}: "
-                + "the candidates are the cluster, and a candidate that skips the command would leave it",
-                ExitCode.WrongUsage);
+                + "the candidates are the cluster, and a candidate that skips the command would leave it");
 
         using LeaderElection election = service.Open(parsed, name, options, loggers);
         _ = TakeoverPort.Open(election); // The library would only log a failure, and a group starts its guards later.

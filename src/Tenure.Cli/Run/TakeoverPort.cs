@@ -27,7 +27,7 @@ internal static class TakeoverPort
         catch (Exception exception) when (exception is SocketException or NetworkInformationException)
         {
             string what = options.FastTakeoverEndpoint is { } given ? $"--fast-takeover-endpoint '{given}'" : "--fast-takeover";
-            throw new CommandFailedException($"{what}: cannot listen: {exception.Message}", ExitCode.WrongUsage);
+            throw new UsageException($"{what}: cannot listen: {exception.Message}");
         }
     }
 

@@ -74,7 +74,7 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
         }
         catch (LeaderElectionException refusal) when (!refusal.IsTransient)
         {
-            throw new CommandFailedException(refusal.Message, ExitCode.WrongUsage);
+            throw new UsageException(refusal.Message);
         }
     }
 

@@ -25,9 +25,8 @@ internal static class JobTable
             : await JobListing.OfSetAsync(election, registered: [], cancellationToken);
         if (set is not null && found.Jobs.Count == 0 && !await new JobCatalog(election).ExistsAsync(cancellationToken))
         {
-            throw new CommandFailedException(
-                $"there is no job set '{set}' {service.Place(parsed)}: give the name that the program passes to AddTenure",
-                ExitCode.WrongUsage);
+            throw new UsageException(
+                $"there is no job set '{set}' {service.Place(parsed)}: give the name that the program passes to AddTenure");
         }
 
         await Task.WhenAll(found.Jobs.Select(job => RunnerWatch.WaitAsync(election, job.Status, cancellationToken)));

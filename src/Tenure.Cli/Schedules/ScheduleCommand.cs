@@ -121,7 +121,7 @@ internal static class ScheduleCommand
         }
         catch (LeaderElectionException refusal) when (!refusal.IsTransient)
         {
-            throw new CommandFailedException(refusal.Message, ExitCode.WrongUsage);
+            throw new UsageException(refusal.Message);
         }
 
         if (parsed.GetValue(Json)) Report.Json(new() { ["job"] = job.State.Name ?? job.Name, ["removed"] = true });
@@ -140,7 +140,7 @@ internal static class ScheduleCommand
             _ when leader is not null => $"'{leader.CandidateId}' leads this election, but has stored no schedule",
             _ => "check the name and the backend; `tenure schedule` without a name lists the jobs",
         };
-        return new($"there is no job '{election.Name}' {ElectionPlace.Of(parsed).Place(parsed)}: {reason}", ExitCode.WrongUsage);
+        return new UsageException($"there is no job '{election.Name}' {ElectionPlace.Of(parsed).Place(parsed)}: {reason}");
     }
 
     private static async Task<JobView> ReadAsync(ParseResult parsed, LeaderElection election, CancellationToken cancellationToken)

@@ -61,7 +61,7 @@ internal static class ClusterEntry
     private static async Task<NodeOptions> JoinAsync(ServeSettings settings, PeerStreams streams, CancellationToken cancellationToken)
     {
         if (settings.Peers().Count == 0)
-            throw Wrong("--initial-cluster-state 'existing': --initial-cluster must also name a running member");
+            throw new UsageException("--initial-cluster-state 'existing': --initial-cluster must also name a running member");
 
         (ulong cluster, MemberTable members) = await QueryUntilResponseAsync(settings, streams, cancellationToken);
         HashSet<string> own = new(settings.AdvertisePeerUrls.Select(url => $"{url}"), StringComparer.OrdinalIgnoreCase);
@@ -89,7 +89,7 @@ internal static class ClusterEntry
             if (members.Members.FirstOrDefault(member => member.Id == options.Id) is { } self && self.HasRun)
                 throw Forgotten(self, settings);
             if (members.Removed.Contains(options.Id))
-                throw Wrong($"member {options.Id} was removed from the cluster: "
+                throw new UsageException($"member {options.Id} was removed from the cluster: "
                     + $"add it again with '{settings.AddCommand}', and join with --initial-cluster-state existing");
         }
     }
@@ -122,17 +122,15 @@ internal static class ClusterEntry
     }
 
     /// <summary>If this member was added with a mistyped URL, adding it again would make one too many.</summary>
-    private static CommandFailedException NotAdded(string urls, MemberTable members, ServeSettings settings) => Wrong(
+    private static UsageException NotAdded(string urls, MemberTable members, ServeSettings settings) => new(
         members.Members.FirstOrDefault(member => !member.HasRun && (member.Name.Length == 0 || member.Name == settings.Name)) is { } awaited
             ? $"the cluster has no member at {urls}, but waits for one at {string.Join(",", awaited.PeerUrls)}: "
                 + "if that is this member, correct its URL with "
                 + $"'tenure member update {awaited.Id} --peer-urls {urls}'; otherwise add it first with '{settings.AddCommand}'"
             : $"the cluster has no member at {urls}: add it first with '{settings.AddCommand}'");
 
-    private static CommandFailedException Forgotten(Member self, ServeSettings settings) => Wrong(
+    private static UsageException Forgotten(Member self, ServeSettings settings) => new(
         $"member {self.Id} has run before, but '{settings.DataDirectory}' does not contain its data; "
         + "without the data it could break its earlier "
         + $"promises, so remove it with 'tenure member remove {self.Id}' and add it again");
-
-    private static CommandFailedException Wrong(string message) => new(message, ExitCode.WrongUsage);
 }

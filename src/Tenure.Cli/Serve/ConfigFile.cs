@@ -107,6 +107,5 @@ internal static class ConfigFile
             ? number.ToString(CultureInfo.InvariantCulture)
             : null;
 
-    private static CommandFailedException Wrong(string path, string problem) =>
-        new($"{Flag} '{path}': {problem.TrimEnd('.')}", ExitCode.WrongUsage);
+    private static UsageException Wrong(string path, string problem) => new($"{Flag} '{path}': {problem.TrimEnd('.')}");
 }

@@ -20,10 +20,10 @@ internal static class DirectoryPreparation
         string path = settings.DataDirectory;
         if (!Directory.Exists(path) && !settings.ForcesNewCluster) return;
         if (Directory.Exists(Path.Combine(path, "member", "wal")) && !Directory.EnumerateFiles(path, "*.wal").Any())
-            throw Wrong(
+            throw new UsageException(
                 $"'{path}' contains the data of an etcd server, which this server cannot read; set --data-dir to another directory");
         if (DirectoryMarks.Has(path, DirectoryMarks.Restoring))
-            throw Wrong($"the restore into '{path}' has not finished; run the same tenure restore again");
+            throw new UsageException($"the restore into '{path}' has not finished; run the same tenure restore again");
 
         using DirectoryDisk disk = DirectoryDisk.Open(path);
         NewCluster.Finish(disk);
@@ -72,6 +72,4 @@ internal static class DirectoryPreparation
         KnownMember.CheckName(settings, known, members);
         return new Member(id, settings.Name, settings.GivenPeerUrls is null && known is not null ? known.PeerUrls : advertised, []);
     }
-
-    private static CommandFailedException Wrong(string message) => new(message, ExitCode.WrongUsage);
 }

@@ -30,7 +30,7 @@ internal static class EtcdVariables
         ParseResult parsed = command.Parse([
             .. flags.Where(flag => variables.GetValueOrDefault(NameOf(flag)) is { Length: > 0 })
                 .Select(flag => $"{flag.Name}={variables[NameOf(flag)]}")]);
-        return parsed.Errors.Count == 0 ? parsed : throw new CommandFailedException(Describe(parsed.Errors[0]), ExitCode.WrongUsage);
+        return parsed.Errors.Count == 0 ? parsed : throw new UsageException(Describe(parsed.Errors[0]));
     }
 
     /// <summary>The error message of the flag, but with the variable's name.</summary>

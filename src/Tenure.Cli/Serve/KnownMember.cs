@@ -82,6 +82,6 @@ internal static class KnownMember
 
     private static string Urls((string Name, string Urls) member) => member.Urls;
 
-    private static CommandFailedException Wrong(ServeSettings settings, string owner) => new(
-        $"'{settings.DataDirectory}' belongs to {owner}; set --data-dir to this member's own directory", ExitCode.WrongUsage);
+    private static UsageException Wrong(ServeSettings settings, string owner) => new(
+        $"'{settings.DataDirectory}' belongs to {owner}; set --data-dir to this member's own directory");
 }

@@ -105,7 +105,7 @@ internal sealed class MaintenanceOptions
 
     private static TimeSpan? Given(TimeSpan? interval) => interval == TimeSpan.Zero ? null : interval;
 
-    private static CommandFailedException Wrong(string rule) => new($"{rule} (see tenure serve --help)", ExitCode.WrongUsage);
+    private static UsageException Wrong(string rule) => new($"{rule} (see tenure serve --help)");
 }
 
 /// <param name="QuotaBytes">Null for the default.</param>

@@ -128,7 +128,7 @@ internal static class NodeHost
         }
         catch (ListenException exception)
         {
-            throw new CommandFailedException(exception.Message, ExitCode.WrongUsage);
+            throw new UsageException(exception.Message);
         }
     }
 

@@ -26,13 +26,12 @@ internal static class OtherCluster
     {
         string[] foreign = await FindAsync(peers, (id, _) => id != cluster, streams, cancellationToken);
         if (2 * foreign.Length < peers.Count + 1) return;
-        throw new CommandFailedException(
+        throw new UsageException(
             $"'{settings.DataDirectory}' was restored from a backup, but another cluster runs at "
             + $"{string.Join(", ", foreign)}. To restore the cluster, stop all "
             + "its old members, and restore each from the same file with the same --initial-cluster and token. "
             + "To replace only this member, "
-            + $"empty the directory, remove it with 'tenure member remove {settings.Name}' and add it again",
-            ExitCode.WrongUsage);
+            + $"empty the directory, remove it with 'tenure member remove {settings.Name}' and add it again");
     }
 
     /// <summary>
@@ -69,12 +68,11 @@ internal static class OtherCluster
         CancellationToken cancellationToken)
     {
         if (await FindAsync(peers, (_, members) => members.Replaces(cluster), streams, cancellationToken) is not [var url, ..]) return;
-        throw new CommandFailedException(
+        throw new UsageException(
             $"member {settings.Name} stops, because the member at {url} belongs to a cluster that has replaced this "
             + "one with --force-new-cluster. To join it, "
             + $"move the files in '{settings.DataDirectory}' away, and add this member with '{settings.AddCommand}'; "
-            + "then start it with the flags that this prints, including --initial-cluster-state existing",
-            ExitCode.WrongUsage);
+            + "then start it with the flags that this prints, including --initial-cluster-state existing");
     }
 
     /// <summary>The peer URLs of each member except the one in the options.</summary>

@@ -56,7 +56,7 @@ internal sealed class PortFlags
             CallingKeyFile = File(CallingKey),
         };
         PortTls port = new(settings, IsAuto: arguments.Get(Auto) == On && settings.CertificateFile is null);
-        if (Problem(port, listenFlag, listen) is { } problem) throw new CommandFailedException(problem, ExitCode.WrongUsage);
+        if (Problem(port, listenFlag, listen) is { } problem) throw new UsageException(problem);
         return port;
 
         // As in etcd, an empty name means that there is no file.

@@ -32,9 +32,7 @@ internal sealed class ServeArguments
         foreach (Option<string?> other in others)
         {
             if (Given(other) is var (name, value) && OtherEtcdFlags.Refusal(other.Name, value) is { } reason)
-                throw new CommandFailedException(
-                    $"{name}: {reason}, and it would not be safe to ignore this setting (see tenure serve --help)",
-                    ExitCode.WrongUsage);
+                throw new UsageException($"{name}: {reason}, and it would not be safe to ignore this setting (see tenure serve --help)");
         }
 
         _set = EtcdVariables.Read(variables, served);

@@ -169,7 +169,7 @@ internal sealed class ServeOptions
         ParseResult parsed = command.Parse(flags);
         return parsed.Errors.Count == 0
             ? options.Read(parsed, new Dictionary<string, string>())
-            : throw new CommandFailedException(parsed.Errors[0].Message, ExitCode.WrongUsage);
+            : throw new UsageException(parsed.Errors[0].Message);
     }
 
     /// <param name="typed">The command line.</param>
@@ -189,9 +189,8 @@ internal sealed class ServeOptions
         ServerUrl[] metrics = Urls(arguments, _metrics) ?? [];
         TlsChoice tls = _tls.Read(arguments, listenClient, listenPeer);
         if (metrics.Any(url => url.IsSecure) && !listenClient.Any(url => url.IsSecure))
-            throw new CommandFailedException(
-                "--listen-metrics-urls can use https only if --listen-client-urls does, because it has no certificate of its own",
-                ExitCode.WrongUsage);
+            throw new UsageException(
+                "--listen-metrics-urls can use https only if --listen-client-urls does, because it has no certificate of its own");
         (int heartbeat, int election, TimeoutTuning? tuning) = _timing.Read(arguments);
         return new ServeSettings
         {

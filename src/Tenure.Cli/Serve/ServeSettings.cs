@@ -149,12 +149,12 @@ internal sealed record ServeSettings
     private InitialMember Self()
     {
         InitialMember self = InitialCluster.FirstOrDefault(member => member.Name == Name)
-            ?? throw Wrong($"--initial-cluster must include this member, '{Name}', and not only {Names()}");
+            ?? throw new UsageException($"--initial-cluster must include this member, '{Name}', and not only {Names()}");
         // Without the flag, etcd advertises its default URL, whatever it listens on.
         return IsAt(AdvertisePeerUrls)
             || (GivenPeerUrls is null && ListenPeerUrls.Any(url => url.Port == 2380) && IsAt([new("localhost", 2380)]))
             ? self
-            : throw Wrong(
+            : throw new UsageException(
                 $"--initial-cluster has '{Name}' at {string.Join(",", self.PeerUrls)}, but --initial-advertise-peer-urls is "
                 + $"{string.Join(",", AdvertisePeerUrls)}: they must be the same");
 
@@ -174,7 +174,7 @@ internal sealed record ServeSettings
 
     private IPEndPoint[] PeerEndPoints() => ListenPeerUrls.All(url => url.IsSecure == ListenPeerUrls[0].IsSecure)
         ? ListenOn("--listen-peer-urls", ListenPeerUrls, ListenPeerUrls[0].IsSecure)
-        : throw Wrong("--listen-peer-urls: the URLs must be all http or all https");
+        : throw new UsageException("--listen-peer-urls: the URLs must be all http or all https");
 
     private static IPEndPoint[] ListenOn(string flag, IReadOnlyList<ServerUrl> urls, bool isSecure)
     {
@@ -184,7 +184,5 @@ internal sealed record ServeSettings
     }
 
     private static IPEndPoint ListenOn(string flag, ServerUrl url) => url.ListenEndPoint
-        ?? throw Wrong($"{flag} '{url}': the host must be an IP address of this machine, 0.0.0.0, or localhost");
-
-    private static CommandFailedException Wrong(string message) => new(message, ExitCode.WrongUsage);
+        ?? throw new UsageException($"{flag} '{url}': the host must be an IP address of this machine, 0.0.0.0, or localhost");
 }

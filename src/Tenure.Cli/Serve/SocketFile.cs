@@ -16,7 +16,7 @@ internal static class SocketFile
         }
         catch (ArgumentOutOfRangeException)
         {
-            throw new CommandFailedException($"cannot listen on '{path}': the path is too long for a socket", ExitCode.WrongUsage);
+            throw new UsageException($"cannot listen on '{path}': the path is too long for a socket");
         }
 
         // A file with content is no socket, and one that accepts a connection is in use. Listening then fails.

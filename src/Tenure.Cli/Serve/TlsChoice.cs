@@ -70,7 +70,7 @@ internal sealed record TlsChoice(PortTls Clients, PortTls Peers, int Years)
         }
         catch (TlsFileException exception)
         {
-            throw new CommandFailedException(exception.Message, ExitCode.WrongUsage);
+            throw new UsageException(exception.Message);
         }
     }
 

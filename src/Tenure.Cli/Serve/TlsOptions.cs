@@ -79,10 +79,11 @@ internal sealed class TlsOptions
     {
         bool hasCiphers = arguments.Get(_ciphers) is { Length: > 0 };
         (string min, string max) = (arguments.Get(_min)!, arguments.Get(_max)!);
-        if (string.CompareOrdinal(min, max) > 0) throw Wrong($"--tls-min-version {min} must not be above --tls-max-version {max}");
-        if (hasCiphers && min == "TLS1.3") throw Wrong("--cipher-suites is only for TLS 1.2, but --tls-min-version is TLS1.3");
+        if (string.CompareOrdinal(min, max) > 0)
+            throw new UsageException($"--tls-min-version {min} must not be above --tls-max-version {max}");
+        if (hasCiphers && min == "TLS1.3") throw new UsageException("--cipher-suites is only for TLS 1.2, but --tls-min-version is TLS1.3");
         if (hasCiphers && OperatingSystem.IsWindows())
-            throw Wrong("--cipher-suites: on Windows, only the system's settings choose the cipher suites");
+            throw new UsageException("--cipher-suites: on Windows, only the system's settings choose the cipher suites");
 
         TlsSettings common = new()
         {
@@ -92,10 +93,11 @@ internal sealed class TlsOptions
         };
         PortTls clients = _clients.Read(arguments, common, "--listen-client-urls", listenClient);
         if (clients.IsRequested && !listenClient.Any(url => url.IsSecure))
-            throw Wrong("--listen-client-urls has no https URL, so the settings for TLS, such as --cert-file, would protect nobody");
+            throw new UsageException(
+                "--listen-client-urls has no https URL, so the settings for TLS, such as --cert-file, would protect nobody");
         PortTls peers = _peers.Read(arguments, common, "--listen-peer-urls", listenPeer);
         if (peers is { IsAuto: true, Settings: { NeedsCertificate: true, CallingCertificateFile: null } })
-            throw Wrong("--peer-auto-tls makes certificates that no authority has signed, so --peer-client-cert-auth "
+            throw new UsageException("--peer-auto-tls makes certificates that no authority has signed, so --peer-client-cert-auth "
                 + "and --peer-trusted-ca-file would refuse every member");
         if (clients.Settings is { NeedsCertificate: true, TrustedCaFile: null }) throw NoAuthority("--");
         if (peers.Settings is { NeedsCertificate: true, TrustedCaFile: null }) throw NoAuthority("--peer-");
@@ -165,8 +167,6 @@ internal sealed class TlsOptions
         return [.. suites];
     }
 
-    private static CommandFailedException NoAuthority(string prefix) => Wrong(
+    private static UsageException NoAuthority(string prefix) => new(
         $"{prefix}client-cert-auth would accept the certificates of every public authority: name yours with {prefix}trusted-ca-file");
-
-    private static CommandFailedException Wrong(string message) => new(message, ExitCode.WrongUsage);
 }

@@ -29,8 +29,8 @@ internal static class HelpCommand
             Command[] below = [.. command.Subcommands.Where(each => !each.Hidden)];
             IEnumerable<string> known = below.Select(each => each.Name).Concat(command == root ? [Backends] : []);
             string hint = Nearest.To(word, known) is { } nearest ? $"; did you mean '{nearest}'?" : "";
-            command = Array.Find(below, each => each.Name == word) ?? throw new CommandFailedException(
-                $"'tenure help' has no topic '{string.Join(' ', topic)}'{hint} (see tenure --help)", ExitCode.WrongUsage);
+            command = Array.Find(below, each => each.Name == word) ?? throw new UsageException(
+                $"'tenure help' has no topic '{string.Join(' ', topic)}'{hint} (see tenure --help)");
         }
 
         return HelpText.ForConsole().Of(command);

@@ -97,8 +97,7 @@ internal sealed class BenchCluster : IDisposable
         MemberResponse[] running = [.. responses.Where(response => response.Status is { IsLearner: false })];
         if (running is []) throw MemberResponse.NoneResponds(responses);
         if (running.DistinctBy(response => response.Status!.Header.ClusterId).Count() > 1)
-            throw new CommandFailedException(
-                $"the endpoints of {Name} belong to different clusters; name the second one with --against", ExitCode.WrongUsage);
+            throw new UsageException($"the endpoints of {Name} belong to different clusters; name the second one with --against");
         return new([.. running.Select(response => new MemberView(response.Status!.Header.MemberId, response.Url, response))]);
     }
 

@@ -49,7 +49,7 @@ internal static class BenchCommand
                 parsed.GetValue(watchers), parsed.GetValue(leases), parsed.GetValue(target) == "leader",
                 (long)parsed.GetValue(maxWrite) * MiB, RespectsQuota: parsed.GetResult(maxWrite) is not { Implicit: false });
             if (settings.PutsPerRun(flags.Rounds(parsed)) < 1)
-                throw BenchFlags.WrongUsage(
+                throw new UsageException(
                     $"--max-write {parsed.GetValue(maxWrite)}: the keys and their puts need more MiB; raise it if the quota allows");
             return flags.RunAsync(
                 parsed, settings.Operations.Length * settings.Shapes.Length,
@@ -75,10 +75,10 @@ internal static class BenchCommand
         command.SetAction((parsed, cancellationToken) =>
         {
             (string? stops, string? starts, bool moves) = (parsed.GetValue(stop), parsed.GetValue(start), parsed.GetValue(move));
-            if (moves && (stops ?? starts) is not null) throw BenchFlags.WrongUsage("--move stops no member: omit --stop and --start");
-            if (starts is not null && stops is null) throw BenchFlags.WrongUsage("--start needs --stop");
+            if (moves && (stops ?? starts) is not null) throw new UsageException("--move stops no member: omit --stop and --start");
+            if (starts is not null && stops is null) throw new UsageException("--start needs --stop");
             if (flags.Endpoints(parsed).FirstOrDefault(urls => urls.Distinct().Count() < 2) is [var only, ..])
-                throw BenchFlags.WrongUsage($"'{only}' is only one endpoint: a failover needs those of all members");
+                throw new UsageException($"'{only}' is only one endpoint: a failover needs those of all members");
             FailoverBenchmark benchmark =
                 new(stops, starts, moves, TimeSpan.FromSeconds(parsed.GetValue(settle)), TimeSpan.FromSeconds(parsed.GetValue(timeout)));
             return flags.RunAsync(parsed, scenarios: 1, benchmark.RunAsync, cancellationToken);

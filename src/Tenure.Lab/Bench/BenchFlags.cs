@@ -37,8 +37,6 @@ internal sealed class BenchFlags(int defaultRounds)
     private readonly Option<string?> _plot = CommonOptions.Value(
         "--plot", "FILE", "Draw the results into this SVG file.", CommonOptions.NewFile);
 
-    public static CommandFailedException WrongUsage(string problem) => new(problem, ExitCode.WrongUsage);
-
     public Command CreateCommand(string name, string description, params Option[] own)
     {
         Command command = new(name, description);
@@ -59,10 +57,11 @@ internal sealed class BenchFlags(int defaultRounds)
     {
         string[][] endpoints = Endpoints(parsed);
         string[] names = parsed.GetValue(_names) ?? [];
-        if (endpoints.Length > BenchPlot.MaxClusters) throw WrongUsage($"--against: use it at most {BenchPlot.MaxClusters - 1} times");
+        if (endpoints.Length > BenchPlot.MaxClusters)
+            throw new UsageException($"--against: use it at most {BenchPlot.MaxClusters - 1} times");
         bool areValid = names.Length == endpoints.Length && names.Distinct().Count(name => FencingToken.IsName(name)) == names.Length;
         if (names is not [] && !areValid)
-            throw WrongUsage($"--names: there must be one distinct name for each cluster, which is {endpoints.Length} in all");
+            throw new UsageException($"--names: there must be one distinct name for each cluster, which is {endpoints.Length} in all");
 
         List<BenchCluster> clusters = [];
         try

@@ -62,8 +62,8 @@ internal sealed class FailoverBenchmark(string? stop, string? start, bool moves,
         MemberListResponse list = await cluster.Client.Etcd.MemberListAsync(cancellationToken);
         var voters = list.Members.Where(member => !member.IsLearner).ToList();
         if (voters.Find(voter => whole.Members.All(member => member.Id != voter.ID)) is { } unnamed)
-            throw BenchFlags.WrongUsage($"{cluster.Name} has the voter {unnamed.ID:x} without an endpoint: name all voters");
-        if (voters.Count < 3) throw BenchFlags.WrongUsage($"{cluster.Name} has only two voters, so it has no quorum without its leader");
+            throw new UsageException($"{cluster.Name} has the voter {unnamed.ID:x} without an endpoint: name all voters");
+        if (voters.Count < 3) throw new UsageException($"{cluster.Name} has only two voters, so it has no quorum without its leader");
     }
 
     private static void Prompt(string text, ProgressBar progress)
@@ -81,7 +81,7 @@ internal sealed class FailoverBenchmark(string? stop, string? start, bool moves,
             ClusterView whole = await WholeViewAsync(cluster, progress, cancellationToken);
             MemberView leader = whole.Leader!;
             NetworkChannel[] followers = [.. whole.Members.Where(member => member.Id != leader.Id).Select(cluster.ChannelOf)];
-            if (followers is []) throw BenchFlags.WrongUsage($"all endpoints of {cluster.Name} are one member: name the followers too");
+            if (followers is []) throw new UsageException($"all endpoints of {cluster.Name} are one member: name the followers too");
             if (!moves) await RequireAllVotersAsync(cluster, whole, cancellationToken);
             await using WriteProbe probe = new(followers, put);
             await UntilAsync(() => probe.IsWriting, "no write succeeded", probe, cancellationToken);

@@ -19,7 +19,7 @@ internal sealed class ComparisonReport(IReadOnlyList<string> protocols, SeedRang
     public int Run(CancellationToken cancellationToken)
     {
         if (seeds.Last - seeds.First >= MaxTrials)
-            throw new CommandFailedException($"--seeds: a comparison takes at most {MaxTrials} seeds", ExitCode.WrongUsage);
+            throw new UsageException($"--seeds: a comparison takes at most {MaxTrials} seeds");
 
         ulong[] each = [.. Enumerable.Range(0, Trials).Select(number => seeds.First + (ulong)number)];
         var comparison = Comparison.Run(protocols, each, what =>
