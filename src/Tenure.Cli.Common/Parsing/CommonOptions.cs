@@ -48,12 +48,13 @@ internal static class CommonOptions
             "Confirm that no other machine uses the directory. This is needed if its file system may not be a disk of this machine.",
     };
 
-    /// <summary>A list of URLs, separated by commas.</summary>
-    public static Option<ServerUrl[]> Urls(string name, string description) => new(name)
+    /// <summary>The URLs of a member, separated by commas.</summary>
+    public static Option<ServerUrl[]> PeerUrls(string description) => new("--peer-urls")
     {
         Description = description,
         HelpName = "URL,…",
-        CustomParser = result => ParseUrls(result, name, Text(result), mayLackScheme: false),
+        Required = true,
+        CustomParser = result => ParseUrls(result, "--peer-urls", Text(result), mayLackScheme: false),
     };
 
     /// <summary>A list of a server's own URLs, in which port 0 means any free port.</summary>

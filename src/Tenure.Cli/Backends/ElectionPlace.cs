@@ -87,6 +87,27 @@ internal sealed class ElectionPlace
         });
     }
 
+    /// <summary>Creates a command that opens an election without being its candidate.</summary>
+    /// <param name="run">Also gets whether to write JSON.</param>
+    public static Command CreateCommand(
+        string name,
+        string description,
+        Func<LeaderElection, ElectionService, ParseResult, bool, CancellationToken, Task<int>> run,
+        params Option[] options)
+    {
+        Argument<string> election = CommonOptions.Election();
+        Option<bool> json = CommonOptions.Json();
+        Command command = new(name, description) { election };
+        foreach (Option option in options.Append(json)) command.Add(option);
+        AddTo(command);
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            using LeaderElection opened = Of(parsed).Open(parsed, parsed.GetValue(election)!, options: null);
+            return await run(opened, Of(parsed), parsed, parsed.GetValue(json), cancellationToken);
+        });
+        return command;
+    }
+
     /// <summary>The service that the options choose.</summary>
     public static ElectionService Of(ParseResult parsed) => Of(parsed.GetResult)!;
 

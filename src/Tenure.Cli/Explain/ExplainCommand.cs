@@ -49,6 +49,6 @@ internal static class ExplainCommand
         return command;
     }
 
-    private static Option<string?> Page(string name, string description) => CommonOptions.Value(
-        name, "FILE", description, CommonOptions.NewFile);
+    private static Option<string?> Page(string name, string description) =>
+        CommonOptions.Value(name, "FILE", description, CommonOptions.NewFile);
 }

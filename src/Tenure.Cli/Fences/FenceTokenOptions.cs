@@ -16,8 +16,8 @@ internal sealed class FenceTokenOptions
         CustomParser = result => Parse(CommonOptions.Text(result), result.AddError),
     };
 
-    private readonly Option<string> _scope = Name("--scope", "The token's election; by default $TENURE_SCOPE, or the fence's election.");
-    private readonly Option<string> _holder = Name("--holder", "The token's holder; by default $TENURE_HOLDER, or the user's name.");
+    private readonly Option<string?> _scope = Name("--scope", "The token's election; by default $TENURE_SCOPE, or the fence's election.");
+    private readonly Option<string?> _holder = Name("--holder", "The token's holder; by default $TENURE_HOLDER, or the user's name.");
 
     public IEnumerable<Option> All => [_token, _scope, _holder];
 
@@ -31,8 +31,8 @@ internal sealed class FenceTokenOptions
             text.Whole ?? FencingToken.Create(scope ?? (await directory.GetStatusAsync(cancellationToken)).Scope, text.Number, holder);
     }
 
-    private static Option<string?> Name(string name, string description) => CommonOptions.Value(
-        name, "NAME", description, CommonOptions.Name);
+    private static Option<string?> Name(string name, string description) =>
+        CommonOptions.Value(name, "NAME", description, CommonOptions.Name);
 
     private static TokenText? Parse(string text, Action<string> complain)
     {

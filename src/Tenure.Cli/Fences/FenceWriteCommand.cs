@@ -9,14 +9,9 @@ namespace Tenure.Cli.Fences;
 /// <summary>Passes standard input to a file of a fenced directory, with a token. `put` and `append` differ only in how.</summary>
 internal static class FenceWriteCommand
 {
-    public delegate Task Write(
-        FencedDirectory directory,
-        string fileName,
-        ReadOnlyMemory<byte> content,
-        FencingToken token,
-        CancellationToken cancellationToken);
+    public delegate Task Write(string fileName, ReadOnlyMemory<byte> content, FencingToken token, CancellationToken cancellationToken);
 
-    public static Command Create(string name, string description, Write write)
+    public static Command Create(string name, string description, Func<FencedDirectory, Write> write)
     {
         var file = new Argument<string>("DIR/FILE")
         {
@@ -45,7 +40,7 @@ internal static class FenceWriteCommand
     }
 
     private static async Task<int> RunAsync(
-        string file, Func<FencedDirectory, CancellationToken, Task<FencingToken>> tokenFor, Write write, bool json,
+        string file, Func<FencedDirectory, CancellationToken, Task<FencingToken>> tokenFor, Func<FencedDirectory, Write> write, bool json,
         ILogger logger, CancellationToken cancellationToken)
     {
         string full = Path.GetFullPath(file);
@@ -58,7 +53,7 @@ internal static class FenceWriteCommand
         };
         try
         {
-            await write(directory, Path.GetFileName(full), await ReadInputAsync(cancellationToken), token, cancellationToken);
+            await write(directory)(Path.GetFileName(full), await ReadInputAsync(cancellationToken), token, cancellationToken);
             Report.Line(json, $"{file} written with token {token.Number}", Result("written", file, token, token));
             return ExitCode.Done;
         }
@@ -112,7 +107,7 @@ internal static class FenceWriteCommand
         ["holder"] = highest?.Holder,
     };
 
-    private static CommandFailedException NoFile(string directory)
+    private static UsageException NoFile(string directory)
     {
         string advice = FencedDirectory.Create(directory, options: null).IsProvisioned
             ? $"name a file in it, as in {Path.Combine(directory, "FILE")}"

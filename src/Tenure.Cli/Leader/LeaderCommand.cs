@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Tenure.Cli.Output;
-using Tenure.Cli.Parsing;
 using Tenure.Cli.Backends;
 using Tenure.Cli.Schedules;
 using Tenure.Groups;
@@ -11,19 +10,8 @@ namespace Tenure.Cli.Leader;
 /// <summary>Shows the leader of an election.</summary>
 internal static class LeaderCommand
 {
-    public static Command Create()
-    {
-        Argument<string> election = CommonOptions.Election();
-        Option<bool> json = CommonOptions.Json();
-        var command = new Command("leader", "Show the leader of an election. The exit code is 1 if nobody leads.")
-        {
-            election, json,
-        };
-        ElectionPlace.AddTo(command);
-        command.SetAction((parsed, cancellationToken) =>
-            RunAsync(ElectionPlace.Of(parsed), parsed, parsed.GetValue(election)!, parsed.GetValue(json), cancellationToken));
-        return command;
-    }
+    public static Command Create() => ElectionPlace.CreateCommand(
+        "leader", "Show the leader of an election. The exit code is 1 if nobody leads.", RunAsync);
 
     /// <summary>
     /// Describes the leader. If there is none, the text names the place, because an election of the same name may have
@@ -41,9 +29,9 @@ internal static class LeaderCommand
     };
 
     private static async Task<int> RunAsync(
-        ElectionService service, ParseResult parsed, string name, bool json, CancellationToken cancellationToken)
+        LeaderElection election, ElectionService service, ParseResult parsed, bool json, CancellationToken cancellationToken)
     {
-        using LeaderElection election = service.Open(parsed, name, options: null);
+        string name = election.Name;
         LeaderInfo? leader = await GetLeaderAsync(election, service, parsed, cancellationToken);
         int members = await new GroupExclusion(election)
             .CountMembersAsync(seat => seat.GetLeaderAsync(cancellationToken).AsTask(), cancellationToken);

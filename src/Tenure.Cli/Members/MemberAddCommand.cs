@@ -17,8 +17,7 @@ internal static class MemberAddCommand
             Description = "The new member's name.",
             CustomParser = result => CommonOptions.Name(result, "the member's name"),
         };
-        Option<ServerUrl[]> peerUrls = CommonOptions.Urls("--peer-urls", "The URLs where the other members will reach the new one.");
-        peerUrls.Required = true;
+        Option<ServerUrl[]> peerUrls = CommonOptions.PeerUrls("The URLs where the other members will reach the new one.");
         var learner = new Option<bool>("--learner")
         {
             Description = "Add a learner: it receives all data, but has no vote until you promote it.",

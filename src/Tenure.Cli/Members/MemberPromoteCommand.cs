@@ -11,7 +11,7 @@ internal static class MemberPromoteCommand
         OneMemberCommand.Create("promote", "Give a learner a vote.", "The learner. It must have received all data.", PromoteAsync);
 
     private static async Task<(string Done, Member Member)> PromoteAsync(
-        ClusterClient client, Member member, CancellationToken cancellationToken)
+        ClusterClient client, Member member, ParseResult parsed, CancellationToken cancellationToken)
     {
         MemberPromoteResponse promoted = await MemberChange.RequestAsync(
             $"cannot promote '{MemberChange.Title(member)}'",

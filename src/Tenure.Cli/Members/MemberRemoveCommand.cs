@@ -14,7 +14,7 @@ internal static class MemberRemoveCommand
             "remove", "Remove a member permanently. It stops, and its data becomes useless.", "The member.", RemoveAsync);
 
     private static async Task<(string Done, Member Member)> RemoveAsync(
-        ClusterClient client, Member member, CancellationToken cancellationToken)
+        ClusterClient client, Member member, ParseResult parsed, CancellationToken cancellationToken)
     {
         int left = await MemberChange.RequestAsync(
             $"cannot remove '{MemberChange.Title(member)}'", SendAsync(client.Etcd, member.ID, cancellationToken));

@@ -15,17 +15,19 @@ internal static class OneMemberCommand
         string name,
         string description,
         string which,
-        Func<ClusterClient, Member, CancellationToken, Task<(string Done, Member Member)>> change)
+        Func<ClusterClient, Member, ParseResult, CancellationToken, Task<(string Done, Member Member)>> change,
+        params Option[] options)
     {
         var member = new Argument<string>("NAME|ID") { Description = which };
         Option<string[]> endpoints = CommonOptions.Endpoints();
         Option<bool> json = CommonOptions.Json();
-        var command = new Command(name, description) { member, endpoints, json };
+        var command = new Command(name, description) { member };
+        foreach (Option option in (Option[])[.. options, endpoints, json]) command.Add(option);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             using ClusterClient client = MemberChange.Open(parsed.GetValue(endpoints)!);
             Member found = await MemberChange.FindAsync(client, parsed.GetValue(member)!, cancellationToken);
-            (string done, Member changed) = await change(client, found, cancellationToken);
+            (string done, Member changed) = await change(client, found, parsed, cancellationToken);
             Report.Line(parsed.GetValue(json), done, MemberChange.Values(changed));
             return ExitCode.Done;
         });

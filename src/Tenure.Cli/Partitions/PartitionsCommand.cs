@@ -44,9 +44,9 @@ internal static class PartitionsCommand
         Description = "Make all members read their lists of names now.",
     };
 
-    private static readonly Option<string> Drain = Member("--drain", "Move all partitions away from this member, and wait for that.");
+    private static readonly Option<string?> Drain = Member("--drain", "Move all partitions away from this member, and wait for that.");
 
-    private static readonly Option<string> Resume = Member("--resume", "Let a drained member take partitions again.");
+    private static readonly Option<string?> Resume = Member("--resume", "Let a drained member take partitions again.");
 
     private static readonly Option<int> Grow = CommonOptions.OptionalNumber(
         "--grow", "Add partitions until there are this many. Some keys move to the new ones.", 1, GroupLayout.MaxPartitions);
@@ -89,8 +89,8 @@ internal static class PartitionsCommand
         return command;
     }
 
-    private static Option<string?> Member(string flag, string description) => CommonOptions.Value(
-        flag, "MEMBER", description, CommonOptions.Name);
+    private static Option<string?> Member(string flag, string description) =>
+        CommonOptions.Value(flag, "MEMBER", description, CommonOptions.Name);
 
     private static (int, string) ParseChoice(ArgumentResult result)
     {

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Tenure.Cli.Backends;
 using Tenure.Cli.Leader;
 using Tenure.Cli.Output;
-using Tenure.Cli.Parsing;
 using Tenure.Groups;
 
 namespace Tenure.Cli.Resign;
@@ -19,24 +18,13 @@ internal static class ResignCommand
         Description = "Let the next leader start at once, without waiting for this one's work to end. Use it if the leader is dead.",
     };
 
-    public static Command Create()
-    {
-        Argument<string> election = CommonOptions.Election();
-        Option<bool> json = CommonOptions.Json();
-        var command = new Command("resign", "Revoke the current leadership of an election. The exit code is 1 if nobody leads.")
-        {
-            election, Force, json,
-        };
-        ElectionPlace.AddTo(command);
-        command.SetAction((parsed, cancellationToken) =>
-            RunAsync(ElectionPlace.Of(parsed), parsed, parsed.GetValue(election)!, parsed.GetValue(json), cancellationToken));
-        return command;
-    }
+    public static Command Create() => ElectionPlace.CreateCommand(
+        "resign", "Revoke the current leadership of an election. The exit code is 1 if nobody leads.", RunAsync, Force);
 
     private static async Task<int> RunAsync(
-        ElectionService service, ParseResult parsed, string name, bool json, CancellationToken cancellationToken)
+        LeaderElection election, ElectionService service, ParseResult parsed, bool json, CancellationToken cancellationToken)
     {
-        using LeaderElection election = service.Open(parsed, name, options: null);
+        string name = election.Name;
         LeaderInfo? leader = await election.GetLeaderAsync(cancellationToken);
         // The end of a claim would move no partition, but could admit a leader of an earlier version beside the group.
         if (leader is not null && NameClaim.IsGroup(leader))

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Tenure.Cli.Backends;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Tenure.Cli;
 using Tenure.Cli.Parsing;
 
 namespace Tenure.Lab.Bench;
@@ -60,9 +61,9 @@ internal static class BenchCommand
 
     private static Command Failover()
     {
-        Option<string> stop = Shell(
+        Option<string?> stop = Shell(
             "--stop", $"A shell command that stops the leader, whose URL is in ${FailoverBenchmark.LeaderVariable}.");
-        Option<string> start = Shell("--start", "A shell command that brings that member back after each round.");
+        Option<string?> start = Shell("--start", "A shell command that brings that member back after each round.");
         Option<bool> move = new("--move") { Description = "Ask the leader to hand over. No member is stopped." };
         Option<int> settle = CommonOptions.Seconds("--settle", "How long to write before each fault.", 0, 3600, 1);
         Option<int> timeout = CommonOptions.Seconds(
@@ -98,8 +99,8 @@ internal static class BenchCommand
         return command;
     }
 
-    private static Option<string?> Shell(string name, string description) => CommonOptions.Value(
-        name, "COMMAND", description, CommonOptions.NotEmpty);
+    private static Option<string?> Shell(string name, string description) =>
+        CommonOptions.Value(name, "COMMAND", description, CommonOptions.NotEmpty);
 
     private static string[] Items(string list) => [.. CommonOptions.List(list)!.Distinct()];
 
