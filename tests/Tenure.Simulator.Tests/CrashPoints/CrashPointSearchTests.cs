@@ -7,7 +7,7 @@ public sealed class CrashPointSearchTests(ITestOutputHelper output)
 {
     /// <summary>The search that finds the mutants, for a member and for a fenced directory.</summary>
     [Fact]
-    public void Nothing_is_lost_in_a_short_workload() => CrashPointsEntry.Run().ShouldBeEmpty();
+    public void Nothing_is_lost_in_a_short_workload() => SimulationEntry.Run(["crash-points"], seed: 0).ShouldBeEmpty();
 
     [Fact]
     [Trait("Category", "Long")]
