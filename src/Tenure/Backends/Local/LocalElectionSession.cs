@@ -226,16 +226,5 @@ internal sealed class LocalElectionSession(ElectionContext context, ElectionFold
         return true;
     }
 
-    /// <summary>Runs an attempt in the background, because file operations block.</summary>
-    private async Task<T> AttemptAsync<T>(Func<T> attempt)
-    {
-        try
-        {
-            return await context.Runtime.RunBlocking(attempt);
-        }
-        catch (Exception exception) when (LocalErrors.Is(exception))
-        {
-            throw LocalErrors.Of(folder.Directory, exception);
-        }
-    }
+    private Task<T> AttemptAsync<T>(Func<T> attempt) => folder.RunAsync(context.Runtime, attempt);
 }

@@ -31,8 +31,22 @@ internal static class LocalErrors
         + "1803 and Server 2019); use another backend, such as postgres",
         inner: null);
 
-    /// <summary>Whether the failure is about files or sockets, so that <see cref="Of"/> can describe it.</summary>
+    /// <summary>Whether the failure is about files or sockets.</summary>
     public static bool Is(Exception failure) => failure is IOException or UnauthorizedAccessException or SocketException;
+
+    /// <summary>Runs file operations in the background, because they block, and describes their failure.</summary>
+    public static async Task<T> RunAsync<T>(
+        this ElectionFolder folder, ElectionRuntime runtime, Func<T> operations, CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            return await runtime.RunBlocking(operations).WaitAsync(cancellationToken);
+        }
+        catch (Exception exception) when (Is(exception))
+        {
+            throw Of(folder.Directory, exception);
+        }
+    }
 
     public static LeaderElectionException Of(string directory, Exception failure)
     {

@@ -15,7 +15,7 @@ internal sealed class LocalObserver(ElectionContext context, ElectionFolder fold
     /// <summary>Returns the present leader.</summary>
     public async Task<LeaderInfo?> PollAsync(CancellationToken cancellationToken)
     {
-        ClaimStatus seen = await ReadStatusAsync();
+        ClaimStatus seen = await folder.RunAsync(context.Runtime, ReadStatus, CancellationToken.None);
         if (!seen.IsHeld) return null;
 
         if (_liveness is null || _seen!.Number != seen.Number)
@@ -54,18 +54,6 @@ internal sealed class LocalObserver(ElectionContext context, ElectionFolder fold
     {
         if (_seen is null) folder.ThrowIfElsewhere();
         return _view.ReadStatus();
-    }
-
-    private async Task<ClaimStatus> ReadStatusAsync()
-    {
-        try
-        {
-            return await context.Runtime.RunBlocking(ReadStatus);
-        }
-        catch (Exception exception) when (LocalErrors.Is(exception))
-        {
-            throw LocalErrors.Of(folder.Directory, exception);
-        }
     }
 
     private async Task ChangedAsync(CancellationToken cancellationToken)

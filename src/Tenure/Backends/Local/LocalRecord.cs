@@ -64,22 +64,15 @@ internal sealed class LocalRecord(ElectionFolder election, string key, ElectionR
             },
             cancellationToken);
 
-    private async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellationToken)
-    {
-        try
+    private Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellationToken) => election.RunAsync(
+        runtime,
+        () =>
         {
-            return await runtime.RunBlocking(() =>
-            {
-                if (!_isChecked) election.ThrowIfElsewhere();
-                _isChecked = true;
-                return work();
-            }).WaitAsync(cancellationToken);
-        }
-        catch (Exception exception) when (LocalErrors.Is(exception))
-        {
-            throw LocalErrors.Of(election.Directory, exception);
-        }
-    }
+            if (!_isChecked) election.ThrowIfElsewhere();
+            _isChecked = true;
+            return work();
+        },
+        cancellationToken);
 
     /// <summary>
     /// The second comparison comes after the draft exists. Whoever frees the next number later, by deleting an old file
