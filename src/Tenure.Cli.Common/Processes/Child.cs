@@ -19,10 +19,6 @@ internal sealed class Child : IAsyncDisposable
     /// <summary>The process id. It stays known after the process has ended.</summary>
     public int Id { get; }
 
-    public bool HasExited => _process.HasExited;
-
-    public int ExitCode => _process.ExitCode;
-
     /// <summary>The last lines of the standard error output, to explain why the process ended.</summary>
     public string Errors
     {

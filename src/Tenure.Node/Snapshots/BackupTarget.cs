@@ -18,8 +18,6 @@ internal sealed class BackupTarget : IDisposable
         _file = PrivateFiles.Replace(_unfinished);
     }
 
-    public long Length => _file.Length;
-
     public void Add(ReadOnlySpan<byte> part) => _file.Write(part);
 
     public void Finish()

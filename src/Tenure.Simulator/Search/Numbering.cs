@@ -10,8 +10,6 @@ internal sealed class Numbering<TKey, TThing>
     private readonly List<TThing> _things = [];
     private readonly Dictionary<TKey, int> _numbers = [];
 
-    public int Count => _things.Count;
-
     public TThing this[int number] => _things[number];
 
     public int NumberOf(TKey key, TThing thing)

@@ -51,9 +51,6 @@ internal sealed class FenceLife
     /// <summary>The number of changes that a life can make.</summary>
     public static int MaxChanges => Steps.Length;
 
-    /// <summary>The states that the next process may find.</summary>
-    public FenceContents[] Allowed => _allowed;
-
     /// <summary>Enters the fence, and changes its files this many times.</summary>
     /// <returns>The error, or null.</returns>
     public string? Run(int changes)
