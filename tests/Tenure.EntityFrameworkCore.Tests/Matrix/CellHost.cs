@@ -210,7 +210,7 @@ internal sealed class CellHost(Cell first, Lane lane) : IAsyncDisposable
     private TenureBuilder Register(IServiceCollection services)
     {
         services.AddSingleton<Bus>().AddTransient(typeof(Handler<>)).UseInMemoryElections(_elections);
-        services.AddScoped<IDbConnection>(_ => Client.NewConnection(first.Engine, _endpoint));
+        services.AddScoped<IDbConnection>(_ => lane.Server.NewConnection(_endpoint.ConnectionString));
         services.AddSingleton<IBackgroundJobClient>(_ => new BackgroundJobClient(CreateStorage(_endpoint, createsSchema: false)));
 
         // Tenure's connection is of the data source if there is one, and otherwise a copy of a context's.

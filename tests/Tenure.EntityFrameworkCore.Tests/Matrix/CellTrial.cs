@@ -23,31 +23,25 @@ internal sealed class CellTrial(Cell cell, Lane lane)
     /// <summary>How the latest attempt has failed, including all that Tenure does for it.</summary>
     public Exception? Error { get; set; }
 
-    /// <summary>A refusal says what to use instead.</summary>
-    public bool IsRefused => Error is InvalidOperationException
-        && Error.Message.Contains(cell.Work == Work.Seed ? "RunAtStartup" : "AddJob", StringComparison.Ordinal);
+    public bool IsRefused => PlanJudge.IsRefusal(Error, isSeed: cell.Work == Work.Seed);
 
     public async Task RunAsync(CellHost host, IServiceProvider services)
     {
         int attempt = ++Attempts;
         Leadership = Leadership.Current;
-        await (cell.Builder switch
+        await using AsyncServiceScope? ofHandler = cell.Builder switch
         {
-            Builder.HandlerScope => new Bus(services.GetRequiredService<IServiceScopeFactory>()).PublishAsync(HandleAsync),
-            Builder.SingletonBus => services.GetRequiredService<Bus>().PublishAsync(HandleAsync),
-            _ => HandleAsync(services),
-        });
+            Builder.HandlerScope => services.CreateAsyncScope(),
+            Builder.SingletonBus => services.GetRequiredService<Bus>().CreateScope(),
+            _ => null,
+        };
+        Client client = await Client.CreateAsync(cell, lane, ofHandler?.ServiceProvider ?? services, _book);
+        await using IAsyncDisposable? owned = client.Owned;
+        int count = await client.Count();
+        _reads++;
+        if (attempt == 1 && cell.IsPaused) await Callback.RunAsync(() => PauseAsync(host));
+        if (count == 0 || cell.IsAtomic) await client.Insert(new Note { Book = _book, Label = attempt });
         if (attempt == 1 && cell.Fault == Fault.Retry) throw new TimeoutException(JobFaults.Injected);
-
-        async Task HandleAsync(IServiceProvider scope)
-        {
-            Client client = await Client.CreateAsync(cell, lane, scope, _book);
-            await using IAsyncDisposable? owned = client.Owned;
-            int count = await client.Count();
-            _reads++;
-            if (attempt == 1 && cell.IsPaused) await Callback.RunAsync(() => PauseAsync(host));
-            if (count == 0 || cell.IsAtomic) await client.Insert(new Note { Book = _book, Label = attempt });
-        }
     }
 
     /// <summary>Returns what is wrong with the result, or null.</summary>
@@ -88,15 +82,5 @@ internal sealed class CellTrial(Cell cell, Lane lane)
 
         // A real successor would not find the sessions that it has ended in its own pool.
         endpoint.ClearPools?.Invoke();
-    }
-}
-
-/// <summary>Calls each handler in a scope of its own.</summary>
-internal sealed class Bus(IServiceScopeFactory scopes)
-{
-    public async Task PublishAsync(Func<IServiceProvider, Task> handler)
-    {
-        await using AsyncServiceScope scope = scopes.CreateAsyncScope();
-        await handler(scope.ServiceProvider);
     }
 }

@@ -39,8 +39,8 @@ internal sealed record Client(Func<Task<int>> Count, Func<Note, Task> Insert, IA
             Way.RegisteredConnection => OfConnection(Injected<IDbConnection>()),
             Way.DbDataSource => OfOwnConnection(await Injected<DbDataSource>().OpenConnectionAsync()),
             Way.DriversSource => OfOwnConnection(await endpoint.Source.OpenConnectionAsync()),
-            Way.NewConnection => OfOwnConnection(NewConnection(cell.Engine, endpoint)),
-            _ => OfOwnConnection(NewConnection(cell.Engine, endpoint)) with { Insert = EnqueueAsync },
+            Way.NewConnection => OfOwnConnection(lane.Server.NewConnection(endpoint.ConnectionString)),
+            _ => OfOwnConnection(lane.Server.NewConnection(endpoint.ConnectionString)) with { Insert = EnqueueAsync },
         };
 
         T Injected<T>() => services.GetRequiredService<Handler<T>>().Client;
@@ -76,13 +76,6 @@ internal sealed record Client(Func<Task<int>> Count, Func<Note, Task> Insert, IA
             : "SELECT label FROM notes WHERE book = @book";
         return [.. await connection.QueryAsync<int>(query, new { book })];
     }
-
-    public static DbConnection NewConnection(Engine engine, Endpoint endpoint) => engine switch
-    {
-        Engine.Postgres => new NpgsqlConnection(endpoint.ConnectionString),
-        Engine.MariaDb => new MySqlConnection(endpoint.ConnectionString),
-        _ => new SqliteConnection(endpoint.ConnectionString),
-    };
 
     private static async Task<DbConnection> OpenAsync(DbContext context)
     {

@@ -41,6 +41,13 @@ internal abstract class Server : IAsyncDisposable
 
     public abstract Endpoint Connect(string lane, Place place, Relay? relay);
 
+    public DbConnection NewConnection(string connectionString) => Dialect switch
+    {
+        SqlDialect.PostgreSql => new NpgsqlConnection(connectionString),
+        SqlDialect.MySql => new MySqlConnection(connectionString),
+        _ => new SqliteConnection(connectionString),
+    };
+
     /// <summary>The target is a connection string, a data source or a connection.</summary>
     public abstract void Configure(DbContextOptionsBuilder options, object target, bool retries);
 

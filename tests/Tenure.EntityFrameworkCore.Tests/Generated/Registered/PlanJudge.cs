@@ -19,14 +19,35 @@ internal sealed class PlanJudge(PlanTrial trial, Snapshot unfenced, Exception? o
         }
 
         if (!_plan.IsAtomic) CheckPlain();
+        CheckMemos(end);
         Attempt last = _attempts[^1];
         if (!end.HasRowsOf(last.AtEnd!)) Report("late-write", last, $"was followed by {end.DifferenceFrom(last.AtEnd!)}");
         if (_attempts.All(attempt => attempt is { IsDisturbed: true, IsCancelled: false, Error: not null }) && !IsRefusal(last.Error))
             Report("no-retry", last, "had a fault, and was the last");
     }
 
-    private bool IsRefusal(Exception? error) => error is InvalidOperationException
-        && error.Message.Contains(_plan.Kind == Kind.Seed ? "RunAtStartup" : "AddJob", StringComparison.Ordinal);
+    /// <summary>The refusal of an atomic run says what to use instead.</summary>
+    public static bool IsRefusal(Exception? error, bool isSeed) => error is InvalidOperationException
+        && (error.Message.Contains(isSeed ? "RunAtStartup" : "AddJob", StringComparison.Ordinal)
+            || error.Message.Contains("Leadership.Suppress", StringComparison.Ordinal));
+
+    private bool IsRefusal(Exception? error) => IsRefusal(error, _plan.Kind == Kind.Seed);
+
+    /// <summary>A write beside the fence may land although its atomic job fails, and a successor cannot know of that.</summary>
+    private void CheckMemos(Snapshot end)
+    {
+        foreach (Attempt attempt in _attempts.Where(attempt => attempt.Execution.DeliberateMemos.Except(attempt.AtEnd!.Memos).Any()))
+            Report("suppressed-write", attempt, "has lost a memo");
+
+        Attempt first = _attempts[0];
+        bool isComplete = _attempts.All(attempt => !attempt.IsDisturbed) && (!_plan.IsAtomic || first.Error is null);
+        if (isComplete && !first.AtEnd!.Memos.SequenceEqual(unfenced.Memos))
+            Report("parity", first, $"has the memos [{string.Join(", ", first.AtEnd.Memos)}] for [{string.Join(", ", unfenced.Memos)}]");
+
+        bool hasSuccessor = _plan.Kind == Kind.Seed || _attempts.Any(attempt => attempt.IsDeposed || attempt.AtTakeover is not null);
+        if (_plan.IsAtomic && !hasSuccessor && end.Memos.Where(memo => memo > 0).CountBy(memo => memo).Any(each => each.Value > 1))
+            Report("repeated-write", _attempts[^1], $"has the memos [{string.Join(", ", end.Memos)}]");
+    }
 
     private void CheckAtomic(Attempt attempt)
     {

@@ -78,7 +78,7 @@ internal sealed class PlanTrial(Plan plan, Lane lane)
     {
         List<string> rows = [];
         foreach (Place place in _places) rows.AddRange(await Books.ReadAsync(lane, place));
-        return new([.. rows.Order(StringComparer.Ordinal)], []);
+        return new([.. rows.Order(StringComparer.Ordinal)], [.. await Books.ReadMemosAsync(lane, plan.Setup.Place)]);
     }
 
     public void Report(string check, string detail) => Violations.Enqueue((check, detail));

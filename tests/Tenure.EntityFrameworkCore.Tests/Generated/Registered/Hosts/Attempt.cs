@@ -29,6 +29,9 @@ internal sealed class Attempt
 
     public bool IsCancelled { get; private set; }
 
+    /// <summary>Whether the lease has ended, and the host knows that.</summary>
+    public bool IsDeposed { get; private set; }
+
     public Exception? Error { get; private set; }
 
     /// <summary>The database after the successor's raise.</summary>
@@ -57,7 +60,9 @@ internal sealed class Attempt
         {
             if (!_host.IsSuccessor) _trial.Lane.Relay?.CancelPlans();
             if (_takeover.IsValueCreated) await _takeover.Value;
-            AtEnd = await _trial.ReadAsync();
+
+            // In the run's flow, the judge's own query would be stopped after the lease.
+            await Callback.RunAsync(async () => AtEnd = await _trial.ReadAsync());
             _trial.Attempts.Enqueue(this);
         }
     }
@@ -81,8 +86,11 @@ internal sealed class Attempt
         (IsCancelled, _host.IsRetired) = (!isDeposed, isDeposed || _host.IsRetired);
         await _host.CancelAsync(isDeposed);
         await cancelled.Task;
+        IsDeposed = isDeposed;
         AtCancellation = await _trial.ReadAsync();
     });
+
+    public void Report(string check, string detail) => _trial.Report(check, $"{this} {detail}");
 
     public void Note(string text, Exception? error = null) =>
         _trial.Note(error is null ? $"{this}: {text}" : $"{this}: {text} {error.GetType().Name}: {error.Message}");

@@ -52,6 +52,12 @@ internal sealed class Handler<T>(T client)
     public T Client => client;
 }
 
+/// <summary>A singleton that gives each handler a scope, which is the host's and not a run's.</summary>
+internal sealed class Bus(IServiceScopeFactory scopes)
+{
+    public AsyncServiceScope CreateScope() => scopes.CreateAsyncScope();
+}
+
 /// <summary>The tables of all programs, and the services that the application has with and without Tenure.</summary>
 internal abstract class Books(DbContextOptions options) : TestContext(options)
 {
@@ -79,7 +85,7 @@ internal abstract class Books(DbContextOptions options) : TestContext(options)
     public static async Task ResetAsync(Lane lane, Place place)
     {
         await using DbConnection connection = lane.Direct[place].Source.CreateConnection();
-        await connection.ExecuteAsync("DELETE FROM notes; UPDATE totals SET amount = 0 WHERE amount <> 0");
+        await connection.ExecuteAsync("DELETE FROM notes; DELETE FROM scratch; UPDATE totals SET amount = 0 WHERE amount <> 0");
     }
 
     public static async Task<IEnumerable<string>> ReadAsync(Lane lane, Place place)
@@ -90,9 +96,16 @@ internal abstract class Books(DbContextOptions options) : TestContext(options)
         return rows.Select(row => $"{place} book {row.Book} {(row.Label == 0 ? "total" : $"#{row.Label}")} = {row.Amount}");
     }
 
+    public static async Task<IEnumerable<int>> ReadMemosAsync(Lane lane, Place place)
+    {
+        await using DbConnection connection = lane.Direct[place].Source.CreateConnection();
+        return await connection.QueryAsync<int>("SELECT id FROM scratch ORDER BY id");
+    }
+
     public static void Register(IServiceCollection services, HostSetup setup, Server server, Dictionary<Place, Endpoint> endpoints)
     {
         services.AddScoped<CurrentTenant>().AddTransient(typeof(Handler<>)).AddSingleton(endpoints[Place.Main].Source);
+        services.AddSingleton<Bus>().AddSingleton(endpoints);
         services.AddTransient<IDbConnection>(scope => EndpointOf(scope).Source.CreateConnection());
         if (setup.Wiring == Wiring.Tenants) services.AddTransient(scope => EndpointOf(scope).Source.CreateConnection());
         if (setup.Wiring == Wiring.NoContexts) return;

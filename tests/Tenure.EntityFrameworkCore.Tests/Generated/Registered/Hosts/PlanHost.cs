@@ -1,3 +1,4 @@
+using Autofac.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -39,7 +40,7 @@ internal sealed class PlanHost(PlanTrial trial, bool isSuccessor) : IAsyncDispos
     {
         get
         {
-            JobSet jobs = _host!.Services.GetRequiredService<JobSet>();
+            JobSet jobs = _host!.Services.GetRequiredKeyedService<JobSet>(Lane.Election);
             Kind kind = Trial.Plan.Kind;
             return kind is Kind.Job or Kind.AtomicJob ? jobs.GetJob(NameOf(kind)) : jobs.GetJob(NameOf(kind), Books.Tenant);
         }
@@ -48,6 +49,7 @@ internal sealed class PlanHost(PlanTrial trial, bool isSuccessor) : IAsyncDispos
     public Task StartAsync()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        if (Trial.Plan.Setup.HasAutofac) builder.ConfigureContainer(new AutofacServiceProviderFactory());
         builder.Logging.AddProvider(new TrialLog(LogLevel.Warning, (_, _, text) => Trial.Note($"log: {text}")));
         builder.Services.AddSingleton<TimeProvider>(_calendar).UseInMemoryElections();
         Lane lane = Trial.Lane;

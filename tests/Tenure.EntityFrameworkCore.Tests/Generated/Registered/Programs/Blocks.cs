@@ -9,7 +9,7 @@ namespace Tenure.EntityFrameworkCore.Tests.Generated.Registered;
 internal enum Way { Office, Branch, Factory, DbConnection, IDbConnection, DataSource }
 
 /// <summary>Where a handler runs. A callback has a scope of its own, and a thread without the execution context.</summary>
-internal enum Site { SameScope, OwnScope, Callback }
+internal enum Site { SameScope, OwnScope, Callback, SingletonBus }
 
 internal enum Ending { Commit, Rollback, Dispose }
 
@@ -23,7 +23,7 @@ internal static class Blocks
 
             async Task HandleAsync()
             {
-                await using AsyncServiceScope? scope = site == Site.SameScope ? null : NewScope(caller);
+                await using AsyncServiceScope? scope = site == Site.SameScope ? null : NewScope(caller, site);
                 Client client = await ResolveAsync(caller, scope?.ServiceProvider ?? caller.Services, way, book, isInjected);
                 await using IAsyncDisposable? owned = way == Way.Factory ? client.Context : client.OwnConnection;
                 try
@@ -135,9 +135,10 @@ internal static class Blocks
         }
     }, body);
 
-    private static AsyncServiceScope NewScope(Client caller)
+    public static AsyncServiceScope NewScope(Client caller, Site site = Site.OwnScope)
     {
-        AsyncServiceScope scope = caller.Services.GetRequiredService<IServiceScopeFactory>().CreateAsyncScope();
+        AsyncServiceScope scope =
+            site == Site.SingletonBus ? caller.Services.GetRequiredService<Bus>().CreateScope() : caller.Services.CreateAsyncScope();
         scope.ServiceProvider.GetRequiredService<CurrentTenant>().Id = caller.Services.GetRequiredService<CurrentTenant>().Id;
         return scope;
     }

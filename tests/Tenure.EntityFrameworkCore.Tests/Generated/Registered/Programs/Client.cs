@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using Dapper;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -8,7 +9,7 @@ namespace Tenure.EntityFrameworkCore.Tests.Generated.Registered;
 internal enum Cause
 {
     SecondDatabase, ForeignContext, Overlap, RawTransaction, Isolation, TransactionScope, Ddl, AbortedTransaction, SharedRollback,
-    UnsavedAfterRollback,
+    UnsavedAfterRollback, OutsideWrite,
 }
 
 /// <summary>One execution of a program, with or without Tenure. It records what could justify a refusal.</summary>
@@ -32,6 +33,18 @@ internal sealed class Execution(Plan plan, Lane lane, Attempt? attempt, Cancella
 
     /// <summary>An error that the program has caught, and that it would not have had by itself.</summary>
     public Exception? HiddenError { get; set; }
+
+    /// <summary>Those that the program has written inside <see cref="Leadership.Suppress"/>.</summary>
+    public ConcurrentQueue<int> DeliberateMemos { get; } = [];
+
+    /// <summary>Runs a command that must not start after the lease has ended.</summary>
+    public async Task<int> RequireLeaseAsync(Func<Task<int>> command)
+    {
+        bool wasDeposed = attempt?.IsDeposed == true;
+        int result = await command();
+        if (wasDeposed) attempt!.Report("not-stopped", "has run a command after the end of its lease");
+        return result;
+    }
 
     public void Provoke(Cause cause, bool isCertain = true)
     {
@@ -101,6 +114,9 @@ internal sealed class Client(Execution execution, IServiceProvider services, int
     public DbConnection Connection => OwnConnection ?? Db.Database.GetDbConnection();
 
     public DbTransaction? Transaction => Context is null ? OwnTransaction : Db.Database.CurrentTransaction?.GetDbTransaction();
+
+    /// <summary>The database of the run, as this host reaches it.</summary>
+    public Endpoint Endpoint => services.GetRequiredService<Dictionary<Place, Endpoint>>()[Plan.Setup.Place];
 
     public Plan Plan => execution.Plan;
 

@@ -99,9 +99,9 @@ internal static class Leaves
         return await command.ExecuteNonQueryAsync(client.Token);
     });
 
-    /// <summary>Only an atomic job protects this.</summary>
-    public static Step DapperOnContext(int label) => ForEachNote(
-        "Dapper on the context's connection", label, false, null, (client, note) => client.Connection.ExecuteAsync(Insert, note));
+    public static Step DapperOnContext(int label) =>
+        ForEachNote("Dapper on the context's connection", label, false, null, (client, note) =>
+            client.Execution.RequireLeaseAsync(() => client.Connection.ExecuteAsync(Insert, note)));
 
     public static Step WriteToVault(int label) => ForEachNote(SecondDatabase, label, false, null, async (client, note) =>
     {
@@ -114,8 +114,7 @@ internal static class Leaves
         ForEachNote("a context that is not the container's", label, false, null, async (client, note) =>
         {
             DbContextOptionsBuilder<Office> options = new();
-            Lane lane = client.Execution.Lane;
-            lane.Server.Configure(options, lane.Direct[client.Plan.Setup.Place].ConnectionString, retries: false);
+            client.Execution.Lane.Server.Configure(options, client.Endpoint.ConnectionString, retries: false);
             await using Office office = new(options.Options);
             client.Execution.Provoke(Cause.ForeignContext);
             return await office.Add(note).Context.SaveChangesAsync(client.Token);

@@ -8,6 +8,8 @@ internal enum Wiring { Scoped, Pooled, DataSource, Tenants, NoContexts }
 /// <summary>All that a host depends on. Trials with the same setup can share one.</summary>
 internal sealed record HostSetup(Engine Engine, Wiring Wiring, bool Retries)
 {
+    public bool HasAutofac { get; init; }
+
     public Place Place => Wiring == Wiring.Tenants ? Place.TenantDatabase : Place.Main;
 
     public Place OtherPlace => Wiring == Wiring.Tenants ? Place.Main : Place.TenantDatabase;

@@ -13,6 +13,7 @@ internal sealed class PlanGenerator : SeededChoices
     /// <summary>Most atomic programs avoid all that the job would refuse, because a refused one shows little.</summary>
     private readonly bool _isSound;
 
+    private bool _writesOnContextsConnection;
     private int _mistakes;
     private int _label;
     private int _book = 1;
@@ -25,7 +26,8 @@ internal sealed class PlanGenerator : SeededChoices
         if (wiring == Wiring.DataSource && engine != Engine.Postgres) wiring = Wiring.Scoped;
         Kind kind = wiring == Wiring.Tenants || OneIn(6) ? Pick(Kind.TenantJob, Kind.AtomicTenantJob)
             : OneIn(20) ? Kind.Seed : Pick(Kind.Job, Kind.AtomicJob);
-        _plan = new(seed, new(engine, wiring, Retries: wiring != Wiring.NoContexts && OneIn(3)), kind)
+        HostSetup setup = new(engine, wiring, Retries: wiring != Wiring.NoContexts && OneIn(3)) { HasAutofac = OneIn(6) };
+        _plan = new(seed, setup, kind)
         {
             IsRepeatable = kind is Kind.Job or Kind.TenantJob && OneIn(2),
             OmitsToken = OneIn(2),
@@ -71,7 +73,9 @@ internal sealed class PlanGenerator : SeededChoices
         return isSequence ? block with { Body = [.. block.Body[..position], NextFault(holdsLock), .. block.Body[position..]] } : block;
     }
 
-    /// <summary>SQLite has no network, and a paused transaction blocks its next leader.</summary>
+    /// <summary>
+    /// SQLite has no network, a paused transaction blocks its next leader, and only the lease fences a context's connection.
+    /// </summary>
     private Step NextFault(bool holdsLock)
     {
         int? roundTrip = OneIn(3) ? null : Random.Next(1, 7);
@@ -80,30 +84,36 @@ internal sealed class PlanGenerator : SeededChoices
         if (_plan.Kind == Kind.Seed) return Pick([.. faults]);
         faults.AddRange(Mishaps.Cancellation(), Mishaps.Deposition());
         if (!_isSqlite) faults.Add(Mishaps.TakeoverAt(roundTrip));
-        if (!_isSqlite || !holdsLock) faults.AddRange(_plan.IsAtomic ? [Mishaps.Takeover()] : [Mishaps.Takeover(), Mishaps.Takeover()]);
+        if (_isSqlite && (holdsLock || _writesOnContextsConnection)) return Pick([.. faults]);
+        faults.AddRange(_plan.IsAtomic ? [Mishaps.Takeover()] : [Mishaps.Takeover(), Mishaps.Takeover()]);
         return Pick([.. faults]);
     }
 
     private Step NextUse(Spot spot)
     {
-        Way way = NextWay();
+        // Without the execution context, only a run's own scopes lead to the run.
+        bool isOfBus = !spot.IsInCallback && OneIn(5);
+        Way way = NextWay(hasDataSource: !isOfBus && !spot.IsInBus && !_plan.Setup.HasAutofac);
         int book = spot.HasTransaction ? ++_book : spot.Book;
 
         // A scope has one context of each class, which an outer statement may be using.
         bool mayShareScope = spot.Depth == 0 || way is not (Way.Office or Way.Branch);
-        Site site = mayShareScope && OneIn(2) ? Site.SameScope : Pick(Site.OwnScope, Site.OwnScope, Site.Callback);
+        Site site = isOfBus ? Site.SingletonBus
+            : mayShareScope && OneIn(2) ? Site.SameScope
+            : spot.IsInBus ? Site.OwnScope : Pick(Site.OwnScope, Site.OwnScope, Site.Callback);
         Spot inner = new(way, book, spot.Depth + 1)
         {
             IsCaught = spot.IsCaught,
             IsBesideTransaction = spot.IsLocked,
             IsInCallback = spot.IsInCallback || site == Site.Callback,
+            IsInBus = spot.IsInBus || isOfBus,
         };
         return Blocks.Use(way, site, book, isInjected: OneIn(2), NextBody(inner));
     }
 
-    private Way NextWay()
+    private Way NextWay(bool hasDataSource)
     {
-        Way[] connections = _plan.Setup.Wiring == Wiring.Tenants
+        Way[] connections = _plan.Setup.Wiring == Wiring.Tenants || !hasDataSource
             ? [Way.DbConnection, Way.IDbConnection]
             : [Way.DbConnection, Way.IDbConnection, Way.DataSource];
         if (_plan.Setup.Wiring == Wiring.NoContexts || OneIn(3)) return Pick(connections);
@@ -165,6 +175,7 @@ internal sealed class PlanGenerator : SeededChoices
         if (isBad && (OneIn(3) || wouldAbort))
             return spot.IsContext && OneIn(2) ? Leaves.Save(label, count, isBad, isSync) : Leaves.Throw();
         if (_mistakes > 0 && !spot.IsLocked && OneIn(3)) return NextMistake(spot, label);
+        if (!isBad && spot is { IsLocked: false, IsInCallback: false } && OneIn(4)) return NextSideLeaf(label, isSync);
         if (!isBad && OneIn(3))
             return !spot.IsContext ? Leaves.DapperQuery(label, isSync) : OneIn(12) ? Leaves.QueryVault() : Leaves.Query(label, isSync);
         if (!spot.IsContext || (spot.HasTransaction && OneIn(6)))
@@ -178,8 +189,27 @@ internal sealed class PlanGenerator : SeededChoices
         Step save = Leaves.Save(label, count, isBad, isSync), raw = Leaves.RawSql(label, isBad, isSync);
         if (isBad) return Pick(save, save, raw);
         if (!_plan.IsRepeatable && OneIn(8)) return Leaves.LeaveUnsaved(label);
-        if (_plan.IsAtomic && !spot.IsLocked && OneIn(6)) return Pick(Leaves.DapperOnContext(label), Leaves.CloseConnection());
+        if (!spot.IsLocked && OneIn(4)) return NextWayRound(spot, label);
         return Pick(save, save, raw, Leaves.ChangeTotal(isSync), Leaves.ExecuteUpdate(isSync));
+    }
+
+    /// <summary>The ways round a context's interceptors.</summary>
+    private Step NextWayRound(Spot spot, int label)
+    {
+        if (OneIn(3)) return _plan.IsAtomic || spot.IsInCallback ? Leaves.CloseConnection() : Leaves.ForeignContext(label);
+        _writesOnContextsConnection = true;
+        return Leaves.DapperOnContext(label);
+    }
+
+    /// <summary>On SQLite, a write beside an atomic run would wait for that run's lock.</summary>
+    private Step NextSideLeaf(int label, bool isSync)
+    {
+        Outside way = Pick(Enum.GetValues<Outside>());
+        if (way == Outside.SourceOfBus && _plan.Setup.Wiring == Wiring.Tenants) way = Outside.DriversSource;
+        if ((_isSqlite && _plan.IsAtomic) || OneIn(3)) return SideLeaves.Read(way, Pick(SideLeaves.Queries));
+        return _isSound || OneIn(3)
+            ? SideLeaves.Suppressed(OneIn(2) ? way : null, label, isContext: _plan.Setup.Wiring != Wiring.NoContexts && OneIn(2))
+            : SideLeaves.Write(way, label, hasTransaction: OneIn(3), isSync);
     }
 
     /// <summary>What an atomic job may have to refuse. A plain job gets only those that the manual promises to fence.</summary>
@@ -210,6 +240,8 @@ internal sealed class PlanGenerator : SeededChoices
         public bool MayRollBack { get; init; }
 
         public bool IsInCallback { get; init; }
+
+        public bool IsInBus { get; init; }
 
         public bool IsCaught { get; init; }
 
