@@ -71,7 +71,8 @@ internal sealed record Cell(Engine Engine, Work Work, Builder Builder, Way Way, 
 {
     public Protection Protection => (Way, Builder) switch
     {
-        (Way.DriversSource or Way.NewConnection or Way.Hangfire, _) or (Way.DbDataSource, Builder.SingletonBus or Builder.Autofac) =>
+        (Way.DriversSource or Way.NewConnection or Way.Hangfire, _)
+            or (Way.DbDataSource, Builder.SingletonBus or Builder.Autofac or Builder.RoutedEndpoint) =>
             Engine == Engine.Sqlite ? Protection.NoHook : Protection.Stopped,
         (Way.ContextConnection or Way.OpenContextConnection or Way.BulkImport, _) when Engine == Engine.Sqlite => Protection.FencedByLease,
         _ => Protection.Fenced,
