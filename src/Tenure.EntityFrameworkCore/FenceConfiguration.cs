@@ -22,6 +22,8 @@ internal sealed class FenceConfiguration<TContext>(FencedContexts contexts, IEnu
         ((IDbContextOptionsBuilderInfrastructure)optionsBuilder).AddOrUpdateExtension(new FailureCleanupExtension());
         EntityFrameworkInternals.TrackConstruction(optionsBuilder);
         EntityFrameworkInternals.OrderInterceptors(optionsBuilder);
-        if (_fences.HasAtomicRuns) OracleConnectionService.AddTo(optionsBuilder.AddInterceptors(new AtomicInterceptor(_fences)));
+        if (!_fences.HasAtomicRuns) return;
+        OracleConnectionService.AddTo(optionsBuilder.AddInterceptors(new AtomicInterceptor(_fences)));
+        StreamingCommand.AddTo(optionsBuilder);
     }
 }

@@ -10,7 +10,7 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>
 /// Runs an atomic job or a seed on the connection of its scope's context. As an execution strategy, it replaces those of all
 /// contexts in the run's flow: it never retries, because only a new attempt has a new scope. It claims that it does, so that
-/// EF Core buffers each query, and frees the connection for a handler inside <c>await foreach</c>.
+/// EF Core compiles each query for a buffer, and a <see cref="StreamingReader"/> can free the connection inside <c>await foreach</c>.
 /// </summary>
 internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxRetryCount: 0, TimeSpan.Zero)
 {
@@ -22,6 +22,7 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         DbContext owner, WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost)
     {
         IEffect run = scope.Context.Effect!;
+        DbContextId lease = owner.ContextId;
         if (Providers.IsInMemory(owner.Database))
         {
             await RunAndSaveAsync();
@@ -41,8 +42,9 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         finally
         {
             foreach (Participant participant in all.Present.Keys) participant.Leave();
-            await holder.CloseAsync();
+            if (all.Orphan is null) await holder.CloseAsync();
             if (wasClosed) await connection.CloseAsync();
+            if (all.Orphan is not null) await connection.DisposeAsync();
         }
 
         // From here on, the owner opens and closes only its wrapper, like the other contexts.
@@ -72,7 +74,8 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             if (AtomicTransaction.Of(run) is { Connection.State: ConnectionState.Closed or ConnectionState.Broken }) return;
             foreach (DbContext context in NearbyContexts.Of(run).All.Append(owner).Distinct().Where(NearbyContexts.HasState).ToList())
             {
-                if (context != owner && scope.GetService(context.GetType()) != context) continue;
+                // If the run has disposed of its context, a pool may have handed that on.
+                if (context == owner ? context.ContextId != lease : scope.GetService(context.GetType()) != context) continue;
                 if (Participant.Of(context)?.Connection.HasRolledBack == true && context.ChangeTracker.HasChanges())
                 {
                     throw AtomicTransaction.Of(run)!.Refuse($"leave changes unsaved in a {context.GetType().DisplayName()} "

@@ -14,6 +14,9 @@ internal sealed class Participants
 
     /// <summary>Whether an interceptor of the run's own context prepares each session.</summary>
     public bool PreparesSessions { get; set; }
+
+    /// <summary>The run's connection, if the context that owned it has ended before the run.</summary>
+    public DbConnection? Orphan { get; set; }
 }
 
 /// <summary>
@@ -64,7 +67,10 @@ internal sealed class Participant(IRelationalConnection holder, ContextState sta
         {
             if (!all.Present.TryRemove(this, out _)) return;
             holder.CurrentTransaction?.Dispose();
-            EntityFrameworkInternals.ReplaceConnection(holder, connection.Driver);
+            // The context would close the run's session, or take it into a pool. It creates another connection if it needs one.
+            bool isOrphan = connection.Atomic?.Connection == connection.Driver && EntityFrameworkInternals.OwnsConnection(holder);
+            if (isOrphan) all.Orphan = connection.Driver;
+            EntityFrameworkInternals.ReplaceConnection(holder, isOrphan ? null : connection.Driver);
             state.Participant = null;
         }
     }

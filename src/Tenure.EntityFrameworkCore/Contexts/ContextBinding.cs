@@ -11,7 +11,7 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
 
     public object Bind(ServiceNode node, object service, WorkScope scope)
     {
-        WolverineOutbox.OnResolved(node.Type);
+        WolverineOutbox.OnResolved(node.Type, service);
         return service switch
         {
             _ when IsFactory(node.Type) => Activator.CreateInstance(

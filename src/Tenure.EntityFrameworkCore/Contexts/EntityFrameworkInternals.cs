@@ -24,12 +24,13 @@ internal static class EntityFrameworkInternals
     private static readonly FieldInfo? Options = typeof(DbContext).GetField("_options", Private);
     private static readonly FieldInfo? Services = typeof(DbContext).GetField("_contextServices", Private);
     private static readonly FieldInfo? Connection = typeof(RelationalConnection).GetField("_connection", Private);
+    private static readonly FieldInfo? Owned = typeof(RelationalConnection).GetField("_connectionOwned", Private);
     private static readonly FieldInfo? Disposed = typeof(RelationalTransaction).GetField("_disposed", Private);
     private static readonly FieldInfo? InUse = typeof(ConcurrencyDetector).GetField("_inCriticalSection", Private);
 
     public static bool HasFields =>
         Services is not null && Options?.FieldType == typeof(DbContextOptions) && Disposed?.FieldType == typeof(bool)
-        && Connection?.FieldType == typeof(DbConnection);
+        && Connection?.FieldType == typeof(DbConnection) && Owned?.FieldType == typeof(bool);
 
     /// <summary>Reports each new context to <see cref="ContextOwnership"/>. EF Core has no public event for that.</summary>
     public static void TrackConstruction(DbContextOptionsBuilder options) =>
@@ -59,7 +60,10 @@ internal static class EntityFrameworkInternals
     /// Gives a context another connection. The public way would dispose of the former connection, and forget its connection string or
     /// data source.
     /// </summary>
-    public static void ReplaceConnection(IRelationalConnection of, DbConnection connection) => Connection!.SetValue(of, connection);
+    public static void ReplaceConnection(IRelationalConnection of, DbConnection? connection) => Connection!.SetValue(of, connection);
+
+    /// <summary>Whether the context's end closes its connection.</summary>
+    public static bool OwnsConnection(IRelationalConnection of) => (bool)Owned!.GetValue(of)!;
 
     /// <summary>Call it in the context's constructor.</summary>
     public static void ReplaceOptions(DbContext of, DbContextOptions options) => Options!.SetValue(of, options);

@@ -11,6 +11,8 @@ namespace Tenure.EntityFrameworkCore;
 /// </summary>
 internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 {
+    private const string Autocommit = "SET AUTOCOMMIT = 1;";
+
     public ContextFences Fences => fences;
 
     public override InterceptionResult<int> NonQueryExecuting(
@@ -94,6 +96,9 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         // With MARS, SqlClient refuses a nested query that does not name the transaction of the outer one.
         if (leader.State.LastReader?.OpenTransaction is { } outer) command.Transaction ??= outer;
         if (!Writes.MayWrite(command, eventData)) return false;
+        // Pomelo begins a save of one row with this, which would commit the fenced transaction on a server without autocommit.
+        if (eventData.CommandSource == CommandSource.SaveChanges && command.CommandText.StartsWith(Autocommit, StringComparison.Ordinal))
+            command.CommandText = command.CommandText[Autocommit.Length..];
         // Some statements of a migration fail in a transaction, and SQLite ignores those that protect a rebuilt table's children.
         if (eventData is { CommandSource: CommandSource.Migrations, ExecuteMethod: DbCommandMethod.ExecuteNonQuery })
             throw leader.CannotMigrate();

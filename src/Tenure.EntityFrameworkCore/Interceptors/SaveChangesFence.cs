@@ -13,8 +13,9 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
     public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
         if (eventData.Context is not { } context) return result;
-        if (fences.HasAtomicRuns && Participant.Join(fences, context) is not null)
+        if (fences.HasAtomicRuns && Participant.Join(fences, context) is { Connection: var connection })
         {
+            if (connection.Atomic is { } atomic && WolverineOutbox.HasMessages(connection.Run)) throw atomic.RefuseOutbox();
             // With a savepoint of its own, a failed save does not abort the run's transaction.
             context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
             return result;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Tenure.Jobs;
 
 namespace Tenure.EntityFrameworkCore;
@@ -10,13 +11,20 @@ internal sealed class WolverineOutbox
 {
     public const string Doubt = "Wolverine's outbox may still hold messages of the failed attempt";
 
+    private readonly ConcurrentQueue<object> _outboxes = [];
+
     /// <summary>Whether this is the outbox, or the entity of a message.</summary>
     public static bool Owns(Type type) => type.Namespace?.StartsWith("Wolverine.EntityFrameworkCore", StringComparison.Ordinal) == true;
 
-    public static void OnResolved(Type service)
+    public static void OnResolved(Type type, object service)
     {
-        if (RunContext.Current?.Effect is { } run && Owns(service)) run.Features.Get<WolverineOutbox>();
+        if (RunContext.Current?.Effect is { } run && Owns(type)) run.Features.Get<WolverineOutbox>()._outboxes.Enqueue(service);
     }
+
+    /// <summary>Whether the run's next save may be followed by messages. Those to an endpoint that is not durable have no row.</summary>
+    public static bool HasMessages(RunContext? run) => run?.Effect?.Features.Find<WolverineOutbox>()?._outboxes
+        .Any(outbox => outbox.GetType().GetProperty("Outstanding")?.GetValue(outbox) is IEnumerable<object> messages && messages.Any())
+        == true;
 
     public static bool IsUsedBy(TickAttempt? run) => run?.Features.Find<WolverineOutbox>() is not null;
 }

@@ -1,7 +1,10 @@
+using System.Data;
 using System.Data.Common;
+using System.Text.Json;
 using System.Transactions;
 using Dapper;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Npgsql;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
@@ -141,6 +144,143 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         (await Database.ReadAsync()).ShouldBe(["seed", "completed"]);
     }
 
+    [SkippableTheory]
+    [InlineData("Dapper")]
+    [InlineData("positional")]
+    [InlineData("context")]
+    public async Task A_plain_job_can_call_a_procedure_in_a_TransactionScope(string way)
+    {
+        await using AtomicHost host = new(Database)
+        {
+            IsAtomic = false,
+            Register = services => services.AddDbContext<Shop>(options => Database.Configure(options)),
+        };
+        await host.StartAsync(async job =>
+        {
+            foreach (string what in (string[])["completed", "not completed"])
+            {
+                using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+                (await CallAsync(job, what)).ShouldBe($"{what}!");
+                if (what == "completed") scope.Complete();
+            }
+        });
+        await using Shop shop = Database.Open();
+        await shop.Database.ExecuteSqlRawAsync("""
+            CREATE OR REPLACE PROCEDURE add_text(INOUT what text) LANGUAGE sql AS
+                $$ INSERT INTO orders (text) VALUES (what) RETURNING text || '!' $$
+            """);
+
+        await host.Tester.RunJobAsync(host.Name);
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "completed"]);
+
+        async Task<object?> CallAsync(AtomicHost.Code job, string what)
+        {
+            if (way == "context") return (await job.Shop.Database.SqlQuery<string>($"CALL add_text({what})").ToListAsync()).Single();
+            if (way == "Dapper")
+            {
+                DynamicParameters parameters = new();
+                parameters.Add("what", what, direction: ParameterDirection.InputOutput);
+                await job.Connection.ExecuteAsync("add_text", parameters, commandType: CommandType.StoredProcedure);
+                return parameters.Get<string>("what");
+            }
+
+            await using DbCommand command = job.Services.GetRequiredService<DbConnection>().CreateCommand();
+            await using DbConnection connection = command.Connection!;
+            await connection.OpenAsync();
+            command.CommandText = "SELECT $1";
+            command.Parameters.Add(new NpgsqlParameter { Value = what });
+            command.ExecuteScalar().ShouldBe(what);
+            command.CommandText = "CALL add_text($1)";
+            await using DbDataReader rows = await command.ExecuteReaderAsync();
+            return await rows.ReadAsync() ? rows[0] : null;
+        }
+    }
+
+    /// <summary>The connection is not enlisted, which is a stand-in for a timeout between the check and the write.</summary>
+    [SkippableFact]
+    public async Task A_positional_write_does_not_commit_by_itself_after_its_TransactionScope_has_ended()
+    {
+        await using AtomicHost host = new(Database) { IsAtomic = false };
+
+        await host.RunAsync(async job =>
+        {
+            await job.Connection.OpenAsync();
+            using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+            await using DbCommand command = job.Connection.CreateCommand();
+            command.CommandText = "INSERT INTO orders (text) VALUES ($1)";
+            command.Parameters.Add(new NpgsqlParameter { Value = "alone" });
+            (await Should.ThrowAsync<DbException>(command.ExecuteNonQueryAsync())).SqlState.ShouldBe("25P01");
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
+    public async Task A_connection_keeps_its_own_command_timeout()
+    {
+        await using AtomicHost host = new(Database);
+
+        await host.RunAsync(async job =>
+        {
+            job.Connection.ConnectionString += ";Command Timeout=600";
+            await using DbCommand command = job.Connection.CreateCommand();
+            command.CommandText = "INSERT INTO orders (text) VALUES ('report')";
+            await command.ExecuteNonQueryAsync();
+            await job.Shop.AddOrderAsync($"{command.CommandTimeout} s, saw {await job.Shop.Orders.CountAsync()}");
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "report", "600 s, saw 2"]);
+    }
+
+    /// <summary>The last row fails, so a job that gets the others has not waited for the whole result.</summary>
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_query_streams_until_another_command_needs_the_connection(bool writes)
+    {
+        int count = 0;
+        await using AtomicHost host = new(Database);
+
+        DbException failure = await Should.ThrowAsync<DbException>(host.RunAsync(job => job.PublishAsync(async handler =>
+        {
+            await foreach (int _ in handler.Shop.Database.SqlQuery<int>($"SELECT 1 / (1000 - n) FROM generate_series(1, 1000) n")
+                .AsAsyncEnumerable())
+            {
+                count++;
+                if (writes) await Record.ExceptionAsync(() => job.Connection.ExecuteAsync(Insert, new { text = "caught" }));
+            }
+        })));
+
+        (count, failure.SqlState).ShouldBe((999, "22012"));
+        (await Database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
+    public async Task Rows_that_wait_for_a_write_keep_the_types_of_their_query()
+    {
+        List<Typed> rows = [];
+        await using AtomicHost host = new(Database);
+
+        await host.RunAsync(async job =>
+        {
+            await foreach (Typed row in job.Shop.Database.SqlQuery<Typed>($"""
+                SELECT * FROM (VALUES (NULL, NULL, NULL, NULL, NULL), ('[7]'::jsonb, 0, 1, '2030-01-01Z'::timestamptz, ARRAY[1, 2]))
+                    AS rows (json, unused, day, time, numbers)
+                """).AsAsyncEnumerable())
+            {
+                rows.Add(row);
+                await job.Shop.AddOrderAsync("write");
+            }
+        });
+
+        rows[0].ShouldBe(new Typed());
+        rows[1].Numbers.ShouldBe([1, 2]);
+        rows[1].Time.ShouldBe(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        rows[1].Day.ShouldBe(DayOfWeek.Monday);
+        rows[1].Json!.RootElement[0].GetInt32().ShouldBe(7);
+    }
+
     [SkippableFact]
     public async Task A_context_cannot_use_a_TransactionScope()
     {
@@ -241,6 +381,17 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         });
     }
 
+    private sealed record Typed
+    {
+        public List<int>? Numbers { get; init; }
+
+        public DateTimeOffset? Time { get; init; }
+
+        public DayOfWeek? Day { get; init; }
+
+        public JsonDocument? Json { get; init; }
+    }
+
     private sealed class SessionTenant : DbConnectionInterceptor
     {
         public string Name { get; set; } = "default";
@@ -262,6 +413,17 @@ public sealed class MariaAtomicJobTests(MariaDatabase database) : AtomicJobTests
         await using AtomicHost host = new(Database);
 
         await AssertRefusedAsync(host, "cannot run TRUNCATE", job => job.Connection.ExecuteAsync("TRUNCATE orders"));
+    }
+
+    [SkippableTheory]
+    [InlineData("SET autocommit = 0")]
+    [InlineData("SET @@session.autocommit := FALSE")]
+    [InlineData("SET sql_notes = 1, LOCAL autocommit = 'OFF'")]
+    public async Task Switching_autocommit_off_is_refused(string text)
+    {
+        await using AtomicHost host = new(Database);
+
+        await AssertRefusedAsync(host, "cannot run SET", job => job.Connection.ExecuteAsync($"{text}; SET autocommit = 1"));
     }
 
     [SkippableTheory]

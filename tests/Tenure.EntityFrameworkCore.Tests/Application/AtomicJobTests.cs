@@ -318,6 +318,12 @@ public abstract partial class AtomicJobTests(Database database)
     private IServiceCollection Register(IServiceCollection services, string contexts)
     {
         if (contexts == "pooled") return services.AddDbContextPool<Shop>(options => database.Configure(options, retry: true));
+        if (contexts == "pooled factory")
+        {
+            return services.AddPooledDbContextFactory<Shop>(options => database.Configure(options))
+                .AddScoped(scope => scope.GetRequiredService<IDbContextFactory<Shop>>().CreateDbContext());
+        }
+
         if (contexts != "shared connection")
             return services.AddDbContext<Shop>(options => database.Configure(options, contexts == "scoped"));
         return services.AddScoped(_ => database.Open().Database.GetDbConnection()).AddDbContext<Shop>((scope, options) =>

@@ -46,43 +46,54 @@ public sealed class FrameworkJobTests(BillingDatabase database)
         (await database.ReadAsync()).ShouldBe(_errors.Count > 0 ? "0: 1" : "0: 1 5 11 21");
     }
 
-    /// <summary>The outbox sends at its own commit, so the attempt that an atomic job rolls back has sent its message too.</summary>
     [SkippableTheory]
     [Trait("Category", "All")]
-    [InlineData(false, false, "0: 1 5 5")]
-    [InlineData(false, true, "0: 1 5 5")]
-    [InlineData(true, true, "0: 1 5")]
-    public async Task The_outbox_of_Wolverine_sends_a_message_in_each_attempt(bool isAtomic, bool isMapped, string invoices)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_outbox_of_Wolverine_sends_a_message_in_each_attempt(bool isMapped)
     {
-        string queue = $"atomic_{isAtomic}_{isMapped}".ToLowerInvariant();
+        string queue = $"plain_{isMapped}".ToLowerInvariant();
 
         await RunAsync<BillWithWolverine>(
-            isAtomic,
+            isAtomic: false,
             failsOnce: true,
             services => AddWolverine(services, queue, isMapped),
             attempt => Eventually.IsTrueAsync("the message is sent", async _ => await CountSentAsync(queue) == attempt));
 
         _errors.ShouldHaveSingleItem().ShouldBeOfType<FormatException>();
-        (await database.ReadAsync()).ShouldBe(invoices);
+        (await database.ReadAsync()).ShouldBe("0: 1 5 5");
+    }
+
+    [SkippableTheory]
+    [Trait("Category", "All")]
+    [InlineData(false, true, "cannot cast its connection, transaction or command")]
+    [InlineData(true, true, "cannot publish to an outbox")]
+    [InlineData(true, false, "cannot publish to an outbox")]
+    public async Task An_atomic_job_refuses_the_outbox_of_Wolverine(bool isMapped, bool isDurable, string reason)
+    {
+        string queue = $"atomic_{isMapped}_{isDurable}".ToLowerInvariant();
+
+        await RunAsync<BillWithWolverine>(isAtomic: true, failsOnce: false, services => AddWolverine(services, queue, isMapped, isDurable));
+
+        await AssertRefusedAsync(reason);
+        (await CountSentAsync(queue)).ShouldBe(0);
     }
 
     [SkippableFact]
     [Trait("Category", "All")]
-    public async Task An_atomic_job_refuses_Wolverine_if_its_messages_are_not_in_the_model()
+    public async Task An_atomic_job_may_have_an_outbox_that_it_does_not_use()
     {
-        await RunAsync<BillWithWolverine>(isAtomic: true, failsOnce: false, services => AddWolverine(services, "raw", isMapped: false));
+        await RunAsync<BillBesideWolverine>(isAtomic: true, failsOnce: false, services => AddWolverine(services, "unused", isMapped: true));
 
-        _errors.ShouldHaveSingleItem().Message.ShouldContain("cannot cast its connection, transaction or command");
-        (await database.ReadAsync()).ShouldBe("0: 1");
-        (await CountSentAsync("raw")).ShouldBe(0);
+        _errors.ShouldBeEmpty();
+        (await database.ReadAsync()).ShouldBe("0: 1 5");
     }
 
-    /// <inheritdoc cref="The_outbox_of_Wolverine_sends_a_message_in_each_attempt"/>
     [SkippableTheory]
     [Trait("Category", "All")]
-    [InlineData(false, "0: 1 5 5", 2)]
-    [InlineData(true, "0: 1 5", 1)]
-    public async Task The_outbox_of_CAP_sends_a_message_in_each_attempt(bool isAtomic, string invoices, int stored)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_outbox_of_CAP_sends_a_message_in_each_attempt_or_is_refused_by_an_atomic_job(bool isAtomic)
     {
         string schema = isAtomic ? "cap_atomic" : "cap_plain";
         BrokerStandIn broker = new();
@@ -98,9 +109,18 @@ public sealed class FrameworkJobTests(BillingDatabase database)
             () => Eventually.IsTrueAsync(
                 "CAP has its tables", async _ => await CountAsync($"pg_tables WHERE schemaname = '{schema}'") > 1));
 
-        _errors.ShouldHaveSingleItem().ShouldBeOfType<FormatException>();
-        (await database.ReadAsync()).ShouldBe(invoices);
-        (await CountAsync($"{schema}.published")).ShouldBe(stored);
+        broker.Sent.Count.ShouldBe(isAtomic ? 0 : 2);
+        (await CountAsync($"{schema}.published")).ShouldBe(broker.Sent.Count);
+        if (isAtomic) await AssertRefusedAsync("cannot publish to an outbox");
+        else (await database.ReadAsync()).ShouldBe("0: 1 5 5");
+    }
+
+    private async Task AssertRefusedAsync(string reason)
+    {
+        string message = _errors.ShouldHaveSingleItem().Message;
+        message.ShouldContain(reason);
+        message.ShouldContain("ClaimOnceAsync");
+        (await database.ReadAsync()).ShouldBe("0: 1");
     }
 
     private static void AddMediator<TPublisher>(IServiceCollection services, bool hasBehavior)
@@ -116,7 +136,7 @@ public sealed class FrameworkJobTests(BillingDatabase database)
         });
     }
 
-    private void AddWolverine(IServiceCollection services, string queue, bool isMapped)
+    private void AddWolverine(IServiceCollection services, string queue, bool isMapped, bool isDurable = true)
     {
         string schema = $"wolverine_{queue}";
         // The model has the schema's name, so no other test may share it.
@@ -133,7 +153,8 @@ public sealed class FrameworkJobTests(BillingDatabase database)
             options.Durability.Mode = DurabilityMode.Solo;
             options.UsePostgresqlPersistenceAndTransport(database.ConnectionString, schema, "wolverine_queues").AutoProvision();
             options.UseEntityFrameworkCoreTransactions();
-            options.PublishAllMessages().ToPostgresqlQueue(queue).UseDurableOutbox();
+            var endpoint = options.PublishAllMessages().ToPostgresqlQueue(queue);
+            _ = isDurable ? endpoint.UseDurableOutbox() : endpoint.BufferedInMemory();
         });
     }
 
@@ -243,6 +264,11 @@ public sealed class FrameworkJobTests(BillingDatabase database)
             await outbox.PublishAsync(new Billed(default));
             await outbox.SaveChangesAndFlushMessagesAsync(token);
         });
+    }
+
+    private sealed class BillBesideWolverine(IDbContextOutbox<Billing> outbox) : IBilling
+    {
+        public Task RunAsync(CancellationToken token) => outbox.DbContext.AddInvoiceAsync();
     }
 
     private sealed class BillWithCap(Billing db, ICapPublisher publisher) : IBilling

@@ -20,7 +20,7 @@ internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBin
     /// <summary>The scope's end closes what is left open in the wrapper, before the container disposes of the connection.</summary>
     private static WorkConnection Wrap(DbConnection connection, WorkScope scope, bool isShared)
     {
-        WorkConnection wrapper = new(connection, scope.Origin);
+        WorkConnection wrapper = WorkConnection.Over(connection, scope.Origin);
         if (!isShared) scope.Track(wrapper);
         return wrapper;
     }
@@ -30,7 +30,7 @@ internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBin
         public override string ConnectionString => driver.ConnectionString;
 
         protected override DbConnection CreateDbConnection() =>
-            scope.IsSuppressed ? driver.CreateConnection() : new WorkConnection(driver.CreateConnection(), scope.Origin);
+            scope.IsSuppressed ? driver.CreateConnection() : WorkConnection.Over(driver.CreateConnection(), scope.Origin);
 
         protected override DbCommand CreateDbCommand(string? commandText = null) => scope.IsSuppressed
             ? driver.CreateCommand(commandText)

@@ -50,7 +50,7 @@ internal sealed class ContainerConnections : IObserver<DiagnosticListener>, IObs
         {
             object service = create(scope);
             return RunContext.Current?.Services?.FencesConnections == true && service is DbConnection driver and not WorkConnection
-                ? new WorkConnection(driver, RunOrigin.Here)
+                ? WorkConnection.Over(driver, RunOrigin.Here)
                 : service;
         }
     }

@@ -9,7 +9,10 @@ namespace Tenure;
 /// <param name="ownsConnection">Whether it opens and closes the connection for each execution, as a data source's command does.</param>
 internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection) : DbCommand
 {
-    private readonly DbCommand _driver = (connection.Atomic?.Connection ?? connection.Driver).CreateCommand();
+    private readonly DbCommand _driver = connection.Driver.CreateCommand();
+
+    /// <summary>Runs in place of the driver's command, if that cannot have the statements that must follow it.</summary>
+    private DbBatch? _batch;
 
     [AllowNull]
     public override string CommandText { get; set; } = "";
@@ -22,43 +25,44 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
 
     public override UpdateRowSource UpdatedRowSource { get; set; }
 
-    /// <remarks>Dapper passes a list as an array only if it finds Npgsql's own class here.</remarks>
-    protected override DbConnection? DbConnection
-    {
-        get => _driver.Connection;
-        set => connection = value as WorkConnection ?? connection;
-    }
+    protected override DbConnection? DbConnection { get => connection; set => connection = value as WorkConnection ?? connection; }
 
     protected override DbParameterCollection DbParameterCollection => _driver.Parameters;
 
-    /// <remarks>The connection knows its transaction. An interceptor gets the one that fits the driver's connection.</remarks>
-    protected override DbTransaction? DbTransaction
-    {
-        get => connection.Atomic?.Transaction ?? CheckedTransaction.OpenOn(connection.Driver);
-        set => _ = value;
-    }
+    /// <remarks>Only the application reads this. The connection knows its transaction.</remarks>
+    protected override DbTransaction? DbTransaction { get; set; }
 
-    public override void Cancel() => _driver.Cancel();
+    public override void Cancel()
+    {
+        _batch?.Cancel();
+        _driver.Cancel();
+    }
 
     /// <summary>It is only a hint, and would use the connection out of turn.</summary>
     public override void Prepare()
     {
     }
 
-    public override int ExecuteNonQuery() => Run(_ => _driver.ExecuteNonQuery(), CommandBehavior.Default);
+    public override int ExecuteNonQuery() => Run(_ => _batch?.ExecuteNonQuery() ?? _driver.ExecuteNonQuery(), CommandBehavior.Default);
 
-    public override object? ExecuteScalar() => Run(_ => _driver.ExecuteScalar(), CommandBehavior.Default);
+    public override object? ExecuteScalar() =>
+        Run(_ => _batch is null ? _driver.ExecuteScalar() : _batch.ExecuteScalar(), CommandBehavior.Default);
 
-    public override Task<int> ExecuteNonQueryAsync(CancellationToken cancellationToken) =>
-        RunAsync(_ => _driver.ExecuteNonQueryAsync(cancellationToken), CommandBehavior.Default, IsInScope(), cancellationToken);
+    public override Task<int> ExecuteNonQueryAsync(CancellationToken cancellationToken) => RunAsync(
+        _ => _batch?.ExecuteNonQueryAsync(cancellationToken) ?? _driver.ExecuteNonQueryAsync(cancellationToken),
+        CommandBehavior.Default, IsInScope(), cancellationToken);
 
-    public override Task<object?> ExecuteScalarAsync(CancellationToken cancellationToken) =>
-        RunAsync(_ => _driver.ExecuteScalarAsync(cancellationToken), CommandBehavior.Default, IsInScope(), cancellationToken);
+    public override Task<object?> ExecuteScalarAsync(CancellationToken cancellationToken) => RunAsync(
+        _ => _batch?.ExecuteScalarAsync(cancellationToken) ?? _driver.ExecuteScalarAsync(cancellationToken),
+        CommandBehavior.Default, IsInScope(), cancellationToken);
 
-    protected override DbDataReader ExecuteDbDataReader(CommandBehavior behavior) => Run(_driver.ExecuteReader, behavior);
+    protected override DbDataReader ExecuteDbDataReader(CommandBehavior behavior) =>
+        Run(each => _batch?.ExecuteReader(each) ?? _driver.ExecuteReader(each), behavior);
 
     protected override Task<DbDataReader> ExecuteDbDataReaderAsync(CommandBehavior behavior, CancellationToken cancellationToken) =>
-        RunAsync(each => _driver.ExecuteReaderAsync(each, cancellationToken), behavior, IsInScope(), cancellationToken);
+        RunAsync(
+            each => _batch?.ExecuteReaderAsync(each, cancellationToken) ?? _driver.ExecuteReaderAsync(each, cancellationToken),
+            behavior, IsInScope(), cancellationToken);
 
     protected override DbParameter CreateDbParameter() => _driver.CreateParameter();
 
@@ -70,6 +74,35 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
 
     /// <summary>Whether the caller is in a <c>TransactionScope</c>. A scope may belong to the application's thread alone.</summary>
     private static bool IsInScope() => System.Transactions.Transaction.Current is not null;
+
+    /// <summary>A parameter can be in only one collection.</summary>
+    private static void Move(DbParameterCollection from, DbParameterCollection to)
+    {
+        DbParameter[] parameters = [.. from.Cast<DbParameter>()];
+        from.Clear();
+        to.AddRange(parameters);
+    }
+
+    /// <summary>
+    /// A procedure's name, or a text with positional parameters, cannot be followed by what the connection has appended in a
+    /// <c>TransactionScope</c>. The statements of a batch also commit together.
+    /// </summary>
+    private DbBatch? BatchIfNeeded()
+    {
+        bool isOneStatement = CommandType != CommandType.Text || Parameters is [{ ParameterName: "" }, ..];
+        if (!isOneStatement || _driver.CommandText == CommandText) return null;
+        DbBatch batch = connection.Driver.CreateBatch();
+        batch.Timeout = CommandTimeout;
+        foreach (string text in _driver.CommandText[CommandText.Length..].TrimStart('\n', ';').Split(';').Prepend(CommandText))
+        {
+            batch.BatchCommands.Add(batch.CreateBatchCommand());
+            batch.BatchCommands[^1].CommandText = text;
+        }
+
+        batch.BatchCommands[0].CommandType = CommandType;
+        Move(Parameters, batch.BatchCommands[0].Parameters);
+        return batch;
+    }
 
     private T Run<T>(Func<CommandBehavior, T> execute, CommandBehavior behavior)
     {
@@ -99,6 +132,7 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
         {
             own = await connection.PrepareAsync(_driver, isInScope, closes ? connection.CloseAsync : null, cancellationToken);
             if (atomic is not null) RunFlow.Exempt();
+            _batch = BatchIfNeeded();
             // The commit has to precede the close.
             T result = await execute(closes && own is null
                 ? behavior | CommandBehavior.CloseConnection
@@ -111,6 +145,8 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
         }
         finally
         {
+            if (_batch is not null) Move(_batch.BatchCommands[0].Parameters, Parameters);
+            _batch = null;
             atomic?.Exit(_driver, reader);
             if (reader is null && own is not null) await own.DisposeAsync();
             if (reader is null && closes) await connection.CloseAsync();

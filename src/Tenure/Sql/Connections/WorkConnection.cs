@@ -12,7 +12,7 @@ namespace Tenure;
 /// </summary>
 /// <param name="driver">The application's own connection.</param>
 /// <param name="origin">Finds the run of each command. Without a run, a command goes to the driver as it is.</param>
-internal sealed class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnection
+internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnection
 {
     private WorkTransaction? _transaction;
     private (AtomicTransaction With, bool CanJoin)? _compared;
@@ -60,6 +60,9 @@ internal sealed class WorkConnection(DbConnection driver, RunOrigin origin) : Db
         Atomic is null ? driver.State : AppearsOpen ? ConnectionState.Open : ConnectionState.Closed;
 
     public RunContext? Run => origin.Find(static run => run.Services?.FencesConnections == true);
+
+    public static WorkConnection Over(DbConnection driver, RunOrigin origin) =>
+        driver.GetType().Name == "NpgsqlConnection" ? new NpgSqlConnection(driver, origin) : new WorkConnection(driver, origin);
 
     public static SqlFence FenceOf(RunContext run) =>
         run.Services!.Features.Find<SqlFence>()
@@ -163,7 +166,10 @@ internal sealed class WorkConnection(DbConnection driver, RunOrigin origin) : Db
         if (Atomic is { } atomic)
         {
             if (isInScope) throw atomic.Refuse("use a TransactionScope");
+            // The default would follow the connection.
+            int timeout = command.CommandTimeout;
             if (command.Connection != atomic.Connection) command.Connection = atomic.Connection;
+            command.CommandTimeout = timeout;
             await atomic.EnterAsync(command, code, driver, writes);
             return null;
         }
@@ -268,3 +274,9 @@ internal sealed class WorkConnection(DbConnection driver, RunOrigin origin) : Db
         }
     }
 }
+
+/// <summary>
+/// Dapper passes a list as an array only if the class of a command's connection has Npgsql's name, in any case. The case differs, so
+/// that nobody else takes it for the driver's.
+/// </summary>
+internal sealed class NpgSqlConnection(DbConnection driver, RunOrigin origin) : WorkConnection(driver, origin);

@@ -122,7 +122,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         else if (_transaction is not null && SessionFence.On(connection) is { } session) await session.RenewAsync();
     }
 
-    protected async Task<DbTransaction?> BeginFencedAsync(CancellationToken cancellationToken)
+    protected virtual async Task<DbTransaction?> BeginFencedAsync(CancellationToken cancellationToken)
     {
         Row.OwnsTick = HasTick;
         _claim = tick is null ? null : new TickClaim(fence, Row, token, tick, Attempt);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
 
@@ -14,12 +15,14 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     : FencedTransaction(WorkConnection.FenceOf(scope.Context), connection, scope.Leadership.Token, tick, IsolationLevel.Unspecified)
 {
     private const string CommandSavepoint = "tenure_command";
+    private const string Overlap = "run commands that overlap, as parallel handlers and unbuffered Dapper queries do";
 
     /// <summary>How long the end waits for a command of a task that the run has left behind.</summary>
     private static readonly TimeSpan LastCommandTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
     private (object Command, TaskCompletionSource Ended)? _running;
+    private string? _restoreSession;
     private object? _lastUser;
     private DbDataReader? _lastReader;
     private InvalidOperationException? _refusal;
@@ -38,6 +41,9 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     public Savepoints Savepoints => field ??= new(this);
 
+    /// <summary>How the latest queries free the connection, if they are still open. Each turn empties it.</summary>
+    public ConcurrentQueue<Func<Task>> BeforeNextCommand { get; } = [];
+
     /// <summary>Whether the transaction has yet to commit or roll back.</summary>
     public bool IsOpen { get; private set; } = true;
 
@@ -48,6 +54,11 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     public OutsideCommands Outside => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
 
     public string Subject => HasTick ? $"The atomic job '{Row.Scope}'" : "A seed";
+
+    /// <summary>The advice for code that needs a transaction of its own.</summary>
+    private string Instead => HasTick
+        ? "register it with AddJob, and call ClaimOnceAsync in a transaction of its own."
+        : "register it with RunAtStartup, make it safe to repeat, and let it save by itself.";
 
     /// <summary>Returns null unless the run is atomic, and its work has begun.</summary>
     public static AtomicTransaction? Of(IEffect? run) => run?.Features.Find<AtomicTransaction>();
@@ -60,11 +71,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         Func<Task> work, Func<SqlFence, DbTransaction, Func<Task>, CancellationToken, Task>? storeVersion, CancellationToken lost)
     {
         if (Provider.IsExperimental)
-        {
-            throw new InvalidOperationException($"{Subject} cannot run on {Provider.Products[0]}: register it with " + (HasTick
-                ? "AddJob, and call ClaimOnceAsync in a transaction of its own."
-                : "RunAtStartup, make it safe to repeat, and let it save by itself."));
-        }
+            throw new InvalidOperationException($"{Subject} cannot run on {Provider.Products[0]}: {Instead}");
 
         // Only the work's own commands are checked at the driver.
         RunFlow.Exempt();
@@ -101,7 +108,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     }
 
     /// <summary>Returns a connection that stands for this transaction, if the given one leads to its database.</summary>
-    public WorkConnection Wrap(DbConnection own) => new(own, scope.Origin);
+    public WorkConnection Wrap(DbConnection own) => WorkConnection.Over(own, scope.Origin);
 
     /// <summary>Call it before a write of the run on another connection. After the commit, that is an ordinary write.</summary>
     public void OnWriteBeside(string writer)
@@ -123,6 +130,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         string? verb = TransactionStatements.FindControl(code);
         if (Provider.CommitsEachSchemaChange) verb ??= TransactionStatements.FindImplicitCommit(code);
         if (verb is not null) throw Refuse($"run {verb}, which would end its transaction early");
+        if (writes && OutboxStatements.StoresMessage(command.CommandText)) throw RefuseOutbox();
         if (writes && Row.Table.Storage.FindWithoutRollback(Row, command.CommandText) is var (table, engine))
             throw Refuse($"write to {table}, whose engine is {engine} instead of InnoDB, and cannot roll back");
         // On PostgreSQL, a transaction that has aborted itself would fail in the same way without Tenure, until its rollback.
@@ -186,6 +194,22 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             _isRefusalFinal = isFinal;
             return _refusal = new($"{Subject} cannot {action}: {fix}", cause);
         }
+    }
+
+    public InvalidOperationException RefuseOutbox() =>
+        Refuse("publish to an outbox of CAP or Wolverine, which would send the message before the run has committed", fix: Instead);
+
+    protected override async Task<DbTransaction?> BeginFencedAsync(CancellationToken cancellationToken)
+    {
+        _restoreSession = await Provider.PrepareAtomicRunAsync(Connection, cancellationToken);
+        return await base.BeginFencedAsync(cancellationToken);
+    }
+
+    protected override async Task EndAsync()
+    {
+        // A session that cannot run this is lost, and the error must not hide the run's outcome.
+        await Row.ExecuteAsync(_restoreSession, Transaction).SuppressThrowing();
+        await base.EndAsync();
     }
 
     protected override async Task CommitAsync(DbTransaction transaction)
@@ -259,7 +283,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     {
         if (error is DbException) _mayBeAborted = true;
         if (error is InvalidCastException && error.Message.Contains($"'{nameof(Tenure)}.", StringComparison.Ordinal))
-            Refuse("cast its connection, transaction or command to the driver's class, as bulk imports do", cause: error);
+            Refuse("cast its connection, transaction or command to the driver's class, as bulk imports do", cause: error, fix: Instead);
         return null;
     }
 
@@ -276,14 +300,14 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         {
             if (_hasWorkEnded) throw new InvalidOperationException($"The run of {Method} has ended. Await all of its tasks.");
             ThrowIfRefused();
-            if (_running is not null || _lastReader is { IsClosed: false })
-                throw Refuse("run commands that overlap, as parallel handlers and unbuffered Dapper queries do");
+            if (_running is not null) throw Refuse(Overlap);
             _running = (command, new(TaskCreationOptions.RunContinuationsAsynchronously));
-            _lastReader = null;
         }
 
         try
         {
+            while (BeforeNextCommand.TryDequeue(out Func<Task>? free)) await free();
+            if (_lastReader is { IsClosed: false }) throw Refuse(Overlap);
             if (_hasCommandSavepoint) await EndCommandSavepointAsync();
             // After a deadlock, MySQL would commit each further statement.
             if (!checksFirst || !_mayBeAborted) return;

@@ -36,6 +36,10 @@ internal abstract partial class SqlProvider
     {
     }
 
+    /// <summary>Changes the session's settings that would break an atomic run. Returns what restores them, or null.</summary>
+    public virtual Task<string?> PrepareAtomicRunAsync(DbConnection connection, CancellationToken cancellationToken) =>
+        Task.FromResult<string?>(null);
+
     /// <summary>Whether closing the connection deletes its database.</summary>
     public virtual bool IsTemporary(DbConnection connection) => false;
 

@@ -45,7 +45,7 @@ internal static partial class TransactionStatements
     [GeneratedRegex(
         $"""
         {Start}(?<verb> BEGIN(?=\s*(;|\z)|\s+(WORK|TRAN|TRANSACTION|DEFERRED|IMMEDIATE|EXCLUSIVE|ISOLATION|READ)\b)
-        | START\s+TRANSACTION\b | SET\s+(SESSION\s+|@@)?autocommit(?=\s*=\s*(0|OFF)\b))
+        | START\s+TRANSACTION\b | SET\s([^;]*,)?\s*(@@)?((SESSION|LOCAL)[\s.]+)?autocommit(?=\s*:?=(?!\s*(1|ON|TRUE)\b)))
         """,
         Sql)]
     private static partial Regex Begin();

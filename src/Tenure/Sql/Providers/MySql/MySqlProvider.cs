@@ -113,6 +113,27 @@ internal sealed class MySqlProvider : SqlProvider
         bool Is(string product) => version.Contains(product, StringComparison.OrdinalIgnoreCase);
     }
 
+    /// <remarks>
+    /// Without autocommit, whoever switches it on would commit the run. With MariaDB's snapshot isolation, the run could change no row
+    /// that anybody has touched since its first read. MySQL and older versions of MariaDB lack that variable.
+    /// </remarks>
+    public override async Task<string?> PrepareAtomicRunAsync(DbConnection connection, CancellationToken cancellationToken)
+    {
+        await using DbCommand command = connection.CreateCommand();
+        command.CommandText = "DO 0; SHOW VARIABLES WHERE variable_name = 'autocommit' AND value = 'OFF' "
+            + "OR variable_name = 'innodb_snapshot_isolation' AND value = 'ON'";
+        List<(string Name, string Value)> found = [];
+        await using (DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken))
+        {
+            while (await rows.ReadAsync(cancellationToken)) found.Add((rows.GetString(0), rows.GetString(1)));
+        }
+
+        if (found is []) return null;
+        command.CommandText = $"DO 0; SET {string.Join(", ", found.Select(each => $"{each.Name} = NOT @@{each.Name}"))}";
+        await command.ExecuteNonQueryAsync(CancellationToken.None);
+        return $"DO 0; SET {string.Join(", ", found.Select(each => $"{each.Name} = {each.Value}"))}";
+    }
+
     public override bool CannotEndSession(DbException exception) => ErrorNumber(exception) is 1094 or 1095;
 
     /// <remarks>Oracle's clone lacks the password of a connection that has been open, and failed logins may lock the account.</remarks>
