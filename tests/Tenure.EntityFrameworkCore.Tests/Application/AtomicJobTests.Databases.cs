@@ -494,15 +494,20 @@ public sealed class MariaAtomicJobTests(MariaDatabase database) : AtomicJobTests
         {
             await using DbConnection rival = Database.Open().Database.GetDbConnection();
             await rival.OpenAsync();
-            await using DbTransaction heavy = await rival.BeginTransactionAsync();
+            await using DbTransaction heavy = await BesideAsync(() => rival.BeginTransactionAsync().AsTask());
             // InnoDB rolls back the transaction that has changed fewer rows.
-            await rival.ExecuteAsync("INSERT INTO orders (text) SELECT 'rival' FROM seq_1_to_200", transaction: heavy);
+            await BesideAsync(() => rival.ExecuteAsync("INSERT INTO orders (text) SELECT 'rival' FROM seq_1_to_200", transaction: heavy));
             long theirs = await rival.ExecuteScalarAsync<long>("SELECT LAST_INSERT_ID()", transaction: heavy);
             int ours = await job.Shop.Orders.Where(order => order.Text == "before").Select(order => order.Id).SingleAsync();
             await Task.WhenAll(
-                rival.ExecuteAsync("DELETE FROM orders WHERE id = @ours", new { ours }, heavy),
+                BesideAsync(() => rival.ExecuteAsync("DELETE FROM orders WHERE id = @ours", new { ours }, heavy)),
                 job.Connection.ExecuteAsync("DELETE FROM orders WHERE id = @theirs", new { theirs }));
         });
+
+        static async Task<T> BesideAsync<T>(Func<Task<T>> command)
+        {
+            using (Leadership.Suppress()) return await command();
+        }
     }
 }
 

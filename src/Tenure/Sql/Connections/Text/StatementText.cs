@@ -33,10 +33,10 @@ internal static partial class StatementText
         RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex QuotedWithBackslashes();
 
-    /// <summary>Queries, and statements about the session or its transaction.</summary>
+    /// <summary>Queries, and statements about a session or its transaction. MySqlConnector cancels a command with KILL.</summary>
     [GeneratedRegex(
         @"^[\s(]*(SELECT|WITH|VALUES|TABLE|SHOW|DESCRIBE|EXPLAIN|ANALYZE|DECLARE|FETCH|CLOSE|PRAGMA|SET|RESET|USE|LOCK"
-        + @"|UNLOCK|LISTEN|UNLISTEN|SAVEPOINT|RELEASE|ROLLBACK|COMMIT|START|BEGIN)\b",
+        + @"|UNLOCK|LISTEN|UNLISTEN|SAVEPOINT|RELEASE|ROLLBACK|COMMIT|START|BEGIN|KILL)\b",
         Keywords)]
     private static partial Regex StartOfRead();
 
