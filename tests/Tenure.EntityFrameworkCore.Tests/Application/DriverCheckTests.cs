@@ -221,6 +221,24 @@ public sealed class MariaDriverCheckTests(MariaDatabase database) : DriverCheckT
     ];
 
     [SkippableFact]
+    public async Task A_command_can_still_be_cancelled_after_the_lease()
+    {
+        await using Leader leader = await Leader.StartAsync(Database);
+        await using DbConnection own = Database.Connect(), observer = Database.Connect();
+        using CancellationTokenSource cancelled = new();
+        CommandDefinition sleep = new("SELECT SLEEP(600)", commandTimeout: 0, cancellationToken: cancelled.Token);
+        Task running = leader.InWork(() => own.ExecuteAsync(sleep));
+        await Eventually.IsTrueAsync("the command runs", _ => observer.ExecuteScalarAsync<bool>(
+            "SELECT count(*) FROM information_schema.processlist WHERE info = 'SELECT SLEEP(600)'"));
+        await leader.Leadership.ResignAsync();
+        await Eventually.IsTrueAsync("the end of the lease", () => leader.Leadership.Remaining == TimeSpan.Zero);
+
+        await cancelled.CancelAsync();
+
+        await Eventually.IsTrueAsync("the command has ended", () => running.IsCompleted);
+    }
+
+    [SkippableFact]
     public async Task The_first_write_lands_and_is_named_and_no_second_one_starts()
     {
         Exception refusal = await RefuseAsync(async own =>

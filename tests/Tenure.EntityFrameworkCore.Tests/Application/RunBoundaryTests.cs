@@ -156,6 +156,32 @@ public sealed class RunBoundaryTests(PostgresDatabase database) : IClassFixture<
         request.ServiceProvider.GetRequiredService<DbConnection>().ShouldBeSameAs(request.ServiceProvider.GetService<NpgsqlConnection>());
     }
 
+    [SkippableFact]
+    public async Task The_manuals_log_outlasts_a_rollback()
+    {
+        await using AtomicHost host = new(database) { Register = AddSource };
+        await host.StartAsync(async job =>
+        {
+            await WriteAsync(job.Services.GetRequiredService<DbDataSource>(), "started");
+            throw new FormatException();
+        });
+        await using DbConnection reader = database.Connect();
+        await reader.ExecuteAsync("CREATE TABLE audit (text text)");
+
+        await Should.ThrowAsync<FormatException>(() => host.Tester.RunJobAsync(host.Name));
+
+        (await reader.QueryAsync<string>("SELECT text FROM audit")).ShouldBe(["started"]);
+
+        static async Task WriteAsync(DbDataSource database, string text)
+        {
+            using (Leadership.Suppress())
+            {
+                await using DbConnection log = await database.OpenConnectionAsync();
+                await log.ExecuteAsync("INSERT INTO audit (text) VALUES (@text)", new { text });
+            }
+        }
+    }
+
     private static Task WriteLaterAsync(IServiceProvider services, Task ended)
     {
         IServiceScopeFactory scopes = services.GetRequiredService<IServiceScopeFactory>();

@@ -8,7 +8,8 @@ public sealed class FenceExampleTests
     [Theory]
     [InlineData("src/Tenure.EntityFrameworkCore/README.md", $"{Here}/ContextPageTests.cs")]
     [InlineData("docs/fences/entity-framework.md", $"{Here}/ContextPageTests.cs")]
-    [InlineData("docs/fences/sql.md", $"{Here}/DapperPageTests.cs", $"{OfContexts}/Application/MartenJobTests.cs")]
+    [InlineData("docs/fences/sql.md", $"{Here}/DapperPageTests.cs", $"{OfContexts}/Application/MartenJobTests.cs",
+        $"{OfContexts}/Application/RunBoundaryTests.cs")]
     [InlineData("docs/fences/guards.md", $"{Here}/OutboxPageTests.cs")]
     [InlineData("docs/fences/relay.md", $"{Here}/OutboxPageTests.cs", "samples/OutboxService/Relay.cs")]
     [InlineData("docs/reference/tables.md", $"{Here}/TablesPageTests.cs")]

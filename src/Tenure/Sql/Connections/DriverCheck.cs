@@ -28,7 +28,7 @@ internal static class DriverCheck
     {
         string? text = NpgsqlStatements.TakeLast();
         RunContext? run = CheckedRun(activity.Name);
-        run?.ThrowIfOver("The connection cannot run a command");
+        if (run is { IsOver: true } && !IsCancellation()) run.ThrowIfOver("The connection cannot run a command");
         if (AtomicOf(run) is not { } atomic) return ActivitySamplingResult.None;
         atomic.Outside.ThrowIfWrites(text);
         return ActivitySamplingResult.PropagationData;
@@ -49,6 +49,9 @@ internal static class DriverCheck
     /// <summary>The application can rename Npgsql's commands, so this lists the other activities.</summary>
     private static bool IsCommand(string operation) =>
         operation is not ("Open" or "Rollback") && !operation.StartsWith("CONNECT ", StringComparison.Ordinal);
+
+    /// <summary>MySqlConnector cancels a command with another one, and only the stack shows that before it is sent.</summary>
+    private static bool IsCancellation() => Environment.StackTrace.Contains("MySqlConnection.Cancel(", StringComparison.Ordinal);
 
     private static AtomicTransaction? AtomicOf(RunContext? run) =>
         AtomicTransaction.Of(run?.Effect) is { IsOpen: true, HasCommitted: false } atomic ? atomic : null;

@@ -30,6 +30,8 @@ internal sealed class RunContext(Leadership leadership)
 
     public bool HasLetGo => _hasLetGo;
 
+    public bool IsOver => _hasFailed || leadership.Remaining == TimeSpan.Zero;
+
     public void Begin(IEffect effect)
     {
         Effect = effect;
@@ -48,7 +50,7 @@ internal sealed class RunContext(Leadership leadership)
     /// <param name="refused">Begins the message, as in "Shop cannot write".</param>
     public void ThrowIfOver(string refused)
     {
-        if (!_hasFailed && leadership.Remaining > TimeSpan.Zero) return;
+        if (!IsOver) return;
         string message = _hasFailed
             ? $"{refused}: it belongs to a run of '{Token.Scope}' that has failed or was cancelled. Await each task that a run starts. "
                 + "Start a loop that outlives the run inside Leadership.Suppress()."
