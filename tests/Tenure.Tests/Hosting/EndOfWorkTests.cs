@@ -270,7 +270,7 @@ public sealed class EndOfWorkTests
         List<bool> mayWrite = [];
         work.Dispose = _ =>
         {
-            if (isTick) TickAttempt.Current!.ThrowIfCannotCommit();
+            if (isTick) ((TickAttempt)RunContext.Current!.Effect!).ThrowIfCannotCommit();
             mayWrite.Add(Leadership.Current == work.Leadership && work.Leadership!.Remaining > TimeSpan.Zero);
             return Task.CompletedTask;
         };

@@ -27,7 +27,7 @@ public sealed class WorkScopeTests
             await using ServiceProvider host = Register(new Random(seed)).BuildServiceProvider();
             List<Part> ofWork = [], ofRequest = [];
 
-            string actual = Describe(HostedElection.Find(host, "work")!.WorkServices.CreateScope(leadership), ofWork);
+            string actual = Describe(HostedElection.Find(host, "work")!.WorkServices.CreateScope(new RunContext(leadership)), ofWork);
 
             actual.ShouldBe(Describe(host.CreateScope(), ofRequest), $"seed {seed}");
             foreach (Part part in ofWork)

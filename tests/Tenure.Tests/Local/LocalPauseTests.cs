@@ -17,7 +17,7 @@ public sealed class LocalPauseTests
         SingleJob job = new(election, new() { Expression = "@daily" }, TimeProvider.System);
         ScheduledJob controls = new(election);
         await using Leadership leadership = await election.CampaignAsync();
-        Task running = job.Runner.RunAsync(leadership, (run, _) => run.ExecuteAsync(_ => Task.CompletedTask), default);
+        Task running = job.Runner.RunAsync(leadership, (run, _) => run.Work.ExecuteAsync(_ => Task.CompletedTask), default);
         await Eventually.HasAsync("the job's record", controls.GetStatusAsync);
         await controls.PauseAsync();
         await Eventually.IsTrueAsync("the leader knows of the pause", () => job.Runner.Remembered is { IsPaused: true });

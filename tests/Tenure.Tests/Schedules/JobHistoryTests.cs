@@ -128,7 +128,7 @@ public sealed class JobHistoryTests : IDisposable
         await using Leadership leadership = await election.CampaignAsync();
         SchedulePlan plan = options.ToPlan(election.Options) with { Election = election.Name };
         ScheduleRunner runner = new(new Owner(done.Token), election, options, _clock, plan);
-        await runner.RunAsync(leadership, (run, _) => run.ExecuteAsync(WorkAsync), default).WaitAsync(Eventually.Deadline);
+        await runner.RunAsync(leadership, (run, _) => run.Work.ExecuteAsync(WorkAsync), default).WaitAsync(Eventually.Deadline);
 
         async Task WorkAsync(CancellationToken lost)
         {
