@@ -41,7 +41,8 @@ internal sealed class SessionFence(FenceRow row, FencingToken token)
     /// <param name="willRemove">Whether the caller sees the connection before it closes, and calls <see cref="RemoveAsync"/>.</param>
     /// <param name="cancellationToken">Stops the check.</param>
     /// <exception cref="FenceRefusedException">The caller must close the connection.</exception>
-    public static async Task AddAsync(FenceRow row, RunContext run, Func<bool> applies, bool willRemove, CancellationToken cancellationToken)
+    public static async Task AddAsync(
+        FenceRow row, RunContext run, Func<bool> applies, bool willRemove, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         RunFlow.Exempt();
