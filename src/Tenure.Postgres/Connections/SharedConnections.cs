@@ -1,4 +1,6 @@
 using System.Data.Common;
+using System.Runtime.CompilerServices;
+using Npgsql;
 using Tenure.Leases;
 using Tenure.Sql;
 
@@ -17,6 +19,15 @@ internal sealed class SharedConnections : IDisposable
 
     private readonly Lock _gate = new();
     private readonly Dictionary<ElectionClient, IDisposable> _members = [];
+
+    /// <summary>
+    /// Npgsql compiles its mappings of types for the first statement, which delays a host's start by a tenth of a second or more. Asking
+    /// for a parameter's type does that on another core, and needs no connection.
+    /// </summary>
+    static SharedConnections()
+    {
+        if (RuntimeFeature.IsDynamicCodeCompiled) _ = Task.Run(() => new NpgsqlParameter { Value = Array.Empty<string>() }.NpgsqlDbType);
+    }
 
     private SharedConnections(Key key)
     {
