@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Tenure.Application;
 
@@ -14,16 +15,14 @@ internal sealed class FenceConfiguration<TContext>(FencedContexts contexts, IEnu
         HasAtomicRuns = applications.Any(),
     };
 
-    public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
-    {
-        if (contexts.AddsRows) optionsBuilder.AddInterceptors(EmptyDatabaseInterceptor.Instance);
-        optionsBuilder.UseTableGuards();
-        optionsBuilder.AddInterceptors(_fences.Interceptors);
-        ((IDbContextOptionsBuilderInfrastructure)optionsBuilder).AddOrUpdateExtension(new FailureCleanupExtension());
-        EntityFrameworkInternals.TrackConstruction(optionsBuilder);
-        EntityFrameworkInternals.OrderInterceptors(optionsBuilder);
-        if (!_fences.HasAtomicRuns) return;
-        OracleConnectionService.AddTo(optionsBuilder.AddInterceptors(new AtomicInterceptor(_fences)));
-        StreamingCommand.AddTo(optionsBuilder);
-    }
+    private IInterceptor[] Interceptors => field ??=
+    [
+        .. contexts.AddsRows ? [EmptyDatabaseInterceptor.Instance] : Array.Empty<IInterceptor>(),
+        .. _fences.Interceptors,
+        .. _fences.HasAtomicRuns ? [new AtomicInterceptor(_fences)] : Array.Empty<IInterceptor>(),
+    ];
+
+    /// <summary>Each request calls this.</summary>
+    public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder) =>
+        ContextExtension.AddTo(optionsBuilder, Interceptors);
 }

@@ -18,6 +18,8 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     /// <summary>For each context, the function that creates its fence.</summary>
     private readonly OrderedDictionary<Type, Func<IServiceProvider, SqlFence, SqlFenceOptions, IFence>> _contexts = [];
 
+    private readonly ConnectionCopies _copies = new();
+
     public IEnumerable<Type> Types => _contexts.Keys;
 
     protected override IEnumerable<Func<IServiceProvider, DbConnection?>> WaysToConnect =>
@@ -62,11 +64,8 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     public override IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
         _contexts.ToDictionary(each => each.Key, each => each.Value(host, fence, options))[DefaultIn(host).Context];
 
-    public override DbConnection CreateConnection(IServiceProvider scope)
-    {
-        DbConnection own = ConnectionOf(scope, ContextIn(scope));
-        return ContextDataSource.Copy((own as WorkConnection)?.Driver ?? own);
-    }
+    public override DbConnection CreateConnection(IServiceProvider scope) =>
+        _copies.Of((DbContext)scope.GetRequiredService(ContextIn(scope)));
 
     public override Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost) =>
         AtomicRun.RunAsync((DbContext)scope.GetRequiredService(ContextIn(scope)), scope, tick, step, work, lost);

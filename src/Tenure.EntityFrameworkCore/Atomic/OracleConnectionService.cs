@@ -2,9 +2,8 @@ using System.Data.Common;
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
-using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -18,12 +17,9 @@ internal static class OracleConnectionService
 
     private static readonly Lazy<Type?> Subclass = new(Emit);
 
-    public static void AddTo(DbContextOptionsBuilder options)
+    public static void AddTo(IServiceCollection services)
     {
-        if (Subclass.Value is not { } subclass) return;
-        CoreOptionsExtension core = options.Options.FindExtension<CoreOptionsExtension>()!;
-        Type service = subclass.GetInterface("IMySQLRelationalConnection")!;
-        ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(core.WithReplacedService(service, subclass));
+        if (Subclass.Value is { } subclass) services.AddScoped(subclass.GetInterface("IMySQLRelationalConnection")!, subclass);
     }
 
     public static DbConnection Unwrap(RelationalConnection service) =>

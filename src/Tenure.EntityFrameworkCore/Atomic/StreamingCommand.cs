@@ -1,5 +1,5 @@
-using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -10,8 +10,8 @@ namespace Tenure.EntityFrameworkCore;
 internal sealed class StreamingCommand(RelationalCommandBuilderDependencies dependencies) : RelationalCommand(dependencies, "", "", [])
 {
     /// <summary>A provider that has commands of its own keeps them, and buffers.</summary>
-    public static void AddTo(DbContextOptionsBuilder options) =>
-        options.ReplaceService<IRelationalCommandBuilderFactory, RelationalCommandBuilderFactory, Factory>();
+    public static void AddTo(IServiceCollection services) =>
+        EntityFrameworkInternals.Replace<RelationalCommandBuilderFactory, Factory>(services);
 
     public override RelationalDataReader ExecuteReader(RelationalCommandParameterObject call) => FindRun(call) is { } atomic
         ? Stream(base.ExecuteReader(Unbuffered(call)), call, atomic)

@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using System.Data.Common;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking.Internal;
 using Microsoft.EntityFrameworkCore.Diagnostics;
@@ -32,9 +34,40 @@ internal static class EntityFrameworkInternals
         Services is not null && Options?.FieldType == typeof(DbContextOptions) && Disposed?.FieldType == typeof(bool)
         && Connection?.FieldType == typeof(DbConnection) && Owned?.FieldType == typeof(bool);
 
-    /// <summary>Reports each new context to <see cref="ContextOwnership"/>. EF Core has no public event for that.</summary>
-    public static void TrackConstruction(DbContextOptionsBuilder options) =>
-        options.ReplaceService<IDbSetInitializer, SetInitializer>();
+    /// <summary>Adds an extension whose services replace those of all others, also of the ones that are added later.</summary>
+    public static void AddLast(DbContextOptionsBuilder builder, ContextExtension extension)
+    {
+        // This gives the builder new options, which nobody else has seen.
+        ((IDbContextOptionsBuilderInfrastructure)builder).AddOrUpdateExtension(extension);
+        ExtensionsOf(builder.Options) = ExtensionsOf(builder.Options).SetItem(typeof(ContextExtension), (extension, int.MaxValue));
+    }
+
+    /// <summary>The public way would number the extensions anew, so EF Core would build its services once more.</summary>
+    public static DbContextOptions<TContext> CopyOptions<TContext>(DbContext context)
+        where TContext : DbContext
+    {
+        DbContextOptions<TContext> copy = new();
+        ExtensionsOf(copy) = ExtensionsOf((DbContextOptions)context.GetService<IDbContextOptions>());
+        return copy;
+    }
+
+    /// <summary>
+    /// Reports each new context to <see cref="ContextOwnership"/>, for which EF Core has no public event. Also puts
+    /// <see cref="TransactionStart"/> last, after the interceptors that <c>OnConfiguring</c> adds.
+    /// </summary>
+    public static void AddHooks(IServiceCollection services)
+    {
+        services.AddSingleton<IDbSetInitializer, SetInitializer>();
+        Replace<DbTransactionInterceptorAggregator, StartLast>(services);
+    }
+
+    /// <summary>Replaces one of EF Core's own services, unless a provider or a plugin has done so.</summary>
+    public static void Replace<TOriginal, TSubclass>(IServiceCollection services)
+        where TSubclass : TOriginal
+    {
+        if (services.FirstOrDefault(service => service.ImplementationType == typeof(TOriginal)) is { } original)
+            services[services.IndexOf(original)] = new(original.ServiceType, typeof(TSubclass), original.Lifetime);
+    }
 
     /// <summary>
     /// Replaces the pool with one that reports each rented context, for which EF Core has no public event. This works in any order,
@@ -44,10 +77,6 @@ internal static class EntityFrameworkInternals
         where TContext : DbContext =>
         services.AddSingleton<IDbContextPool<TContext>>(
             provider => new Pool<TContext>(provider.GetRequiredService<DbContextOptions<TContext>>(), provider));
-
-    /// <summary>Puts <see cref="TransactionStart"/> last, also after the interceptors that <c>OnConfiguring</c> adds.</summary>
-    public static void OrderInterceptors(DbContextOptionsBuilder options) =>
-        options.ReplaceService<IInterceptorAggregator, DbTransactionInterceptorAggregator, StartLast>();
 
     /// <summary>Whether this is the generic service that rents a scope's context from its pool.</summary>
     public static bool IsLease(Type definition) => definition == typeof(IScopedDbContextLease<>);
@@ -87,10 +116,13 @@ internal static class EntityFrameworkInternals
             typeof(T).GetProperty(nameof(QueryCompilationContextDependencies.IsRetryingExecutionStrategy))!.SetValue(holder, buffers);
     }
 
-    /// <summary>Whether the context was used before, or its options have a connection. This does not configure it.</summary>
-    public static bool MayHaveConnection(DbContext context) => Services!.GetValue(context) is not null
-        || ((DbContextOptions)Options!.GetValue(context)!).Extensions
-            .OfType<RelationalOptionsExtension>().Any(each => each.Connection is not null);
+    /// <summary>Returns null if the context was used before. This does not configure it.</summary>
+    public static DbContextOptions? OptionsIfUnused(DbContext context) =>
+        Services!.GetValue(context) is null ? (DbContextOptions)Options!.GetValue(context)! : null;
+
+    /// <summary>Whether the context was used before, or its options have a connection.</summary>
+    public static bool MayHaveConnection(DbContext context) =>
+        OptionsIfUnused(context)?.Extensions.OfType<RelationalOptionsExtension>().Any(each => each.Connection is not null) != false;
 
     public static bool IsDisposed(RelationalTransaction transaction) => (bool)Disposed!.GetValue(transaction)!;
 
@@ -111,6 +143,9 @@ internal static class EntityFrameworkInternals
 
     /// <summary>Counts the entities that were added, removed or marked as changed, without looking for further changes.</summary>
     public static int CountChanged(DbContext context) => context.GetService<IStateManager>().ChangedCount;
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_extensionsMap")]
+    private static extern ref ImmutableSortedDictionary<Type, (IDbContextOptionsExtension, int Ordinal)> ExtensionsOf(DbContextOptions of);
 
     /// <summary>The constructor of every context calls this service.</summary>
     private sealed class SetInitializer(IDbSetFinder finder, IDbSetSource source) : DbSetInitializer(finder, source)

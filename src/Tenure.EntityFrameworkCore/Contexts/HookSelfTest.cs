@@ -41,6 +41,8 @@ internal static class HookSelfTest
             if (EntityFrameworkInternals.CountTracked(constructed) != 0) return "a new context tracks entities";
         }
 
+        // This half has to compile code, and delays the start.
+        if (context is not null && options.FindExtension<CoreOptionsExtension>()!.MaxPoolSize is null) return null;
         ServiceCollection services = [];
         services.AddSingleton(options).AddDbContextPool<Probe>(_ => { }).AddPooledDbContextFactory<Probe>(_ => { });
         EntityFrameworkInternals.TrackPool<Probe>(services);
@@ -58,12 +60,10 @@ internal static class HookSelfTest
 
     private static DbContextOptions<Probe> OptionsLike(DbContext? context)
     {
-        if (context is not null)
-            return new(context.GetService<IDbContextOptions>().Extensions.ToDictionary(extension => extension.GetType()));
+        if (context is not null) return EntityFrameworkInternals.CopyOptions<Probe>(context);
         DbContextOptionsBuilder<Probe> builder = new();
         // EF Core would count this configuration among the twenty that it allows a process.
-        EntityFrameworkInternals.TrackConstruction(builder.EnableServiceProviderCaching(false));
-        EntityFrameworkInternals.OrderInterceptors(builder);
+        ContextExtension.AddTo(builder.EnableServiceProviderCaching(false), interceptors: []);
         return builder.Options;
     }
 

@@ -44,7 +44,7 @@ internal sealed class GuardConvention(IDbContextOptions options, IDatabaseProvid
         model.RemoveAnnotation(Present);
         if (!options.Extensions.OfType<RelationalOptionsExtension>().Any()) return;
         bool hasGuards = ModelGuards.Of(model).Count > 0;
-        if (hasGuards || ModelTables.AreDeclaredIn(model)) GuardOptionsExtension.ThrowIfReplaced(options);
+        if (hasGuards || ModelTables.AreDeclaredIn(model)) ContextExtension.ThrowIfReplaced(options);
         if (!hasGuards) return;
         foreach ((string name, object value) in Providers.ForGuards(provider.Name).GuardedTableAnnotations)
             AnnotateGuardedTables(model, name, value);

@@ -12,7 +12,7 @@ namespace Tenure.EntityFrameworkCore;
 internal sealed class GuardModelDiffer(IServiceProvider services, IDatabaseProvider provider) : IMigrationsModelDiffer
 {
     /// <summary>It is created late, because many requests resolve this service and none uses it.</summary>
-    private IMigrationsModelDiffer Wrapped => field ??= GuardOptionsExtension.CreateWrapped<IMigrationsModelDiffer>(services);
+    private IMigrationsModelDiffer Wrapped => field ??= ContextExtension.CreateWrapped<IMigrationsModelDiffer>(services);
 
     public bool HasDifferences(IRelationalModel? source, IRelationalModel? target) =>
         Wrapped.HasDifferences(source, target) || Except(source, target).Any() || Except(target, source).Any()

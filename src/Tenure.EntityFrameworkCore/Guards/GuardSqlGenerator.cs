@@ -9,7 +9,7 @@ namespace Tenure.EntityFrameworkCore;
 internal sealed class GuardSqlGenerator(IServiceProvider services, ICurrentDbContext current) : IMigrationsSqlGenerator
 {
     private IMigrationsSqlGenerator Wrapped =>
-        field ??= GuardOptionsExtension.CreateWrapped<IMigrationsSqlGenerator>(services);
+        field ??= ContextExtension.CreateWrapped<IMigrationsSqlGenerator>(services);
 
     public IReadOnlyList<MigrationCommand> Generate(
         IReadOnlyList<MigrationOperation> operations,

@@ -47,7 +47,7 @@ public static class TableGuardExtensions
         where TBuilder : DbContextOptionsBuilder
     {
         ArgumentNullException.ThrowIfNull(options);
-        GuardOptionsExtension.AddTo(options);
+        ContextExtension.AddTo(options, interceptors: null);
         return options;
     }
 

@@ -111,6 +111,27 @@ public sealed class GuardModelTests
             options.UseSqlite().ReplaceService<IMigrationsSqlGenerator, OwnGenerator>();
     }
 
+    [Fact]
+    public void The_generator_of_a_plugin_that_is_added_later_is_wrapped()
+    {
+        using Variant context = new("one table", options =>
+        {
+            ((IDbContextOptionsBuilderInfrastructure)options.UseSqlite().UseTableGuards()).AddOrUpdateExtension(new Plugin());
+            return options;
+        });
+
+        context.Database.GenerateCreateScript().ShouldMatch("(?s)-- own.*CREATE TRIGGER");
+    }
+
+    [Fact]
+    public void An_internal_service_provider_of_the_application_is_refused()
+    {
+        using ServiceProvider own = new ServiceCollection().AddEntityFrameworkSqlite().BuildServiceProvider();
+        DbContextOptions<Shop> options = new DbContextOptionsBuilder<Shop>().UseTableGuards().UseInternalServiceProvider(own).Options;
+
+        Should.Throw<InvalidOperationException>(() => new Shop(options)).Message.ShouldContain("remove UseInternalServiceProvider");
+    }
+
     [Theory]
     [InlineData("a table for each type")]
     [InlineData("split")]
@@ -223,6 +244,32 @@ public sealed class GuardModelTests
             modelBuilder.Entity<Invoice>();
             modelBuilder.Entity<Refund>();
             Models.GetValueOrDefault(model)?.Invoke(modelBuilder);
+        }
+    }
+
+    private sealed class Plugin : IDbContextOptionsExtension
+    {
+        public DbContextOptionsExtensionInfo Info => new PluginInfo(this);
+
+        public void ApplyServices(IServiceCollection services) => services.AddScoped<IMigrationsSqlGenerator, OwnGenerator>();
+
+        public void Validate(IDbContextOptions options)
+        {
+        }
+    }
+
+    private sealed class PluginInfo(Plugin plugin) : DbContextOptionsExtensionInfo(plugin)
+    {
+        public override bool IsDatabaseProvider => false;
+
+        public override string LogFragment => "";
+
+        public override int GetServiceProviderHashCode() => 0;
+
+        public override bool ShouldUseSameServiceProvider(DbContextOptionsExtensionInfo other) => other is PluginInfo;
+
+        public override void PopulateDebugInfo(IDictionary<string, string> debugInfo)
+        {
         }
     }
 
