@@ -30,6 +30,11 @@ if (args is ["warm-up-worker", ..])
 
 if (args is ["sql", var database, var rounds]) return await FencedSql.RunAsync(database, int.Parse(rounds, CultureInfo.InvariantCulture));
 
+if (args is ["requests", var orders, var services])
+    return await Requests.RunAsync(orders, int.Parse(services, CultureInfo.InvariantCulture));
+
+if (args is ["requests-service", _, _, _]) return await Requests.ServeAsync(args[1], args[2] == "with", args[3] == "both");
+
 if (args is ["guards", "postgres" or "mysql" or "sqlite", _, _])
     return await GuardedWrites.RunAsync(args[1], args[2], int.Parse(args[3], CultureInfo.InvariantCulture));
 
