@@ -130,16 +130,13 @@ internal sealed class CellHost(Cell first, Lane lane) : IAsyncDisposable
         }
     }
 
-    /// <summary>The client repeats a request that has failed.</summary>
-    private async Task RequestAsync()
+    /// <summary>The client repeats a request that has failed, also one that has not reached the endpoint.</summary>
+    private Task RequestAsync() => Eventually.IsTrueAsync("the request has succeeded", async token =>
     {
         Uri address = new($"{((WebApplication)_host!).Urls.Single()}/{Books.Tenant}");
-        for (int request = 0; request < MaxAttempts; request++)
-        {
-            using HttpResponseMessage response = await Http.PostAsync(address, content: null);
-            if (response.IsSuccessStatusCode) return;
-        }
-    }
+        using HttpResponseMessage response = await Http.PostAsync(address, content: null, token);
+        return response.IsSuccessStatusCode || Trial.Attempts >= MaxAttempts;
+    }, PollInterval);
 
     private async Task RunLastingWorkAsync(IServiceProvider services, CancellationToken lost)
     {

@@ -91,7 +91,7 @@ internal sealed class PlanGenerator : SeededChoices
 
     private Step NextUse(Spot spot)
     {
-        // Without the execution context, only a run's own scopes lead to the run.
+        // Without the execution context, only a run's own scopes lead to the run, and only in the default container.
         bool isOfBus = !spot.IsInCallback && OneIn(5);
         Way way = NextWay(hasDataSource: !isOfBus && !spot.IsInBus && !_plan.Setup.HasAutofac);
         int book = spot.HasTransaction ? ++_book : spot.Book;
@@ -100,7 +100,7 @@ internal sealed class PlanGenerator : SeededChoices
         bool mayShareScope = spot.Depth == 0 || way is not (Way.Office or Way.Branch);
         Site site = isOfBus ? Site.SingletonBus
             : mayShareScope && OneIn(2) ? Site.SameScope
-            : spot.IsInBus ? Site.OwnScope : Pick(Site.OwnScope, Site.OwnScope, Site.Callback);
+            : spot.IsInBus || _plan.Setup.HasAutofac ? Site.OwnScope : Pick(Site.OwnScope, Site.OwnScope, Site.Callback);
         Spot inner = new(way, book, spot.Depth + 1)
         {
             IsCaught = spot.IsCaught,

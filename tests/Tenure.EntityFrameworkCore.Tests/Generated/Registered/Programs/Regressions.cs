@@ -23,6 +23,10 @@ internal static class Regressions
         // EF Core wraps the repetition of a refusal that was caught.
         Atomic(Engine.Postgres, Use(Way.Office, 1,
             Blocks.Catch([In(Ending.Rollback, Use(Way.DbConnection, 2, Insert(2)))]), Leaves.WriteToVault(4))),
+
+        // Dapper cancels a command whose reader has failed. What the driver sends for that is no write of the job.
+        Atomic(Engine.MariaDb, Use(Way.DbConnection, 1,
+            Blocks.Catch([Leaves.DapperReturning(2, isBad: true, isSync: true, isScalar: false)]))),
     ];
 
     private static Plan Atomic(Engine engine, params Step[] body)

@@ -12,6 +12,8 @@ internal enum Outside { DriversSource, NewConnection, SourceOfBus }
 /// </summary>
 internal static class SideLeaves
 {
+    public const string Marker = "beside the fence";
+
     public static string[] Queries { get; } =
     [
         "SELECT count(*) FROM totals",
@@ -19,14 +21,14 @@ internal static class SideLeaves
         "/* update */ SELECT count(*) FROM totals WHERE 'delete' <> ''",
     ];
 
-    public static Step Read(Outside way, string query) => new($"read with {way}: {query}", async client =>
+    public static Step Read(Outside way, string query) => new($"{Marker}, read with {way}: {query}", async client =>
     {
         await using DbConnection connection = Connect(client, way);
         client.Mix(await connection.ExecuteScalarAsync<int>(query));
     });
 
     public static Step Write(Outside way, int label, bool hasTransaction, bool isSync) => new(
-        $"write memo {label} with {way}{(hasTransaction ? " in a transaction" : "")}{(isSync ? ", synchronously" : "")}",
+        $"{Marker}, write memo {label} with {way}{(hasTransaction ? " in a transaction" : "")}{(isSync ? ", synchronously" : "")}",
         async client =>
         {
             await using DbConnection connection = Connect(client, way);
@@ -45,7 +47,7 @@ internal static class SideLeaves
     /// <param name="label">Its position.</param>
     /// <param name="isContext">Otherwise the container's way is its <c>DbConnection</c>.</param>
     public static Step Suppressed(Outside? way, int label, bool isContext) => new(
-        $"write memo {-label} in Suppress with {way?.ToString() ?? (isContext ? "a context" : "the container's connection")}",
+        $"{Marker}, write memo {-label} in Suppress with {way?.ToString() ?? (isContext ? "a context" : "the container's connection")}",
         async client =>
         {
             try
