@@ -48,6 +48,7 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
         IServiceCollection services = builder.Services;
         services.AddSingleton(new FenceRegistration(builder.Name, typeof(TContext), fence));
         services.TryAddSingleton(host => new FencedContexts(host, ContextDataSource.TypesIn(services)));
+        services.TryAddScoped<ScopedOptions>();
         // Tests replace a context's database by removing its configurations. They do not remove an open generic one.
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(FenceConfiguration<>)));
         services.TryAddKeyedSingleton<IServiceBinding>(

@@ -65,6 +65,41 @@ public sealed class RequestCostTests(SqliteDatabase database) : IClassFixture<Sq
         }
     }
 
+    [Theory]
+    [InlineData("fixed", true)]
+    [InlineData("middleware", true)]
+    [InlineData("service", false)]
+    [InlineData("static", false)]
+    public async Task Only_options_that_a_request_cannot_change_are_spared(string way, bool areSpared)
+    {
+        using Tenancy tenancy = new(way);
+        int builds = 0;
+        using ServiceProvider host = WithTenure<Shop>(new ServiceCollection().AddLogging().AddSingleton(tenancy)
+            .AddDbContext<Shop>((scope, options) =>
+            {
+                builds++;
+                string name = way switch { "service" => scope.GetService<Tenancy>()!.Current, "static" => tenancy.Current, _ => "shared" };
+                TestContext.AllowMany(options).UseNpgsql($"Host=127.0.0.1;Database={name}");
+            }));
+        if (way == "static") DatabaseOf("acme").ShouldBe("acme");
+        for (int request = 0; request < 300; request++) DatabaseOf("shared").ShouldBe("shared");
+
+        await Eventually.IsTrueAsync("a request is spared the options, or not", () =>
+        {
+            int before = builds;
+            return DatabaseOf("shared") == "shared" && (builds == before) == areSpared;
+        });
+        DatabaseOf("globex").ShouldBe(way == "fixed" ? "shared" : "globex");
+
+        string DatabaseOf(string tenant)
+        {
+            tenancy.Current = tenant;
+            using IServiceScope request = host.CreateScope();
+            if (way == "middleware" && tenant != "shared") tenancy.Redirect(request.ServiceProvider.GetRequiredService<Shop>());
+            return request.ServiceProvider.GetRequiredService<DbConnection>().Database;
+        }
+    }
+
     [Fact]
     public async Task A_context_that_has_raised_no_events_in_a_request_raises_them_at_once_in_a_work()
     {

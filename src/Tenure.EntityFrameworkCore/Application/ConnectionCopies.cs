@@ -4,6 +4,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -15,11 +16,19 @@ internal sealed class ConnectionCopies
 {
     private volatile Original? _last;
 
-    public DbConnection Of(DbContext context)
+    public DbConnection Of(IServiceProvider scope, Type type, FixedConnection? shortcut)
     {
+        if (shortcut?.TryCopy(scope) is { } copy) return copy;
+        DbContext context = (DbContext)scope.GetRequiredService(type);
         DbContextOptions? options = EntityFrameworkInternals.OptionsIfUnused(context);
         RelationalOptionsExtension? provider = options is null ? null : FindProvider(options);
-        if (provider is not null && _last is { } last && last.Serves(context, provider)) return ContextDataSource.Copy(last.Connection);
+        if (provider is not null && _last is { } last && last.Serves(context, provider))
+        {
+            shortcut?.Compare(last.Connection);
+            return ContextDataSource.Copy(last.Connection);
+        }
+
+        if (options is not null && (_last is not null || provider is null)) shortcut?.Compare(original: null);
         DbConnection own = context.Database.GetDbConnection();
         own = (own as WorkConnection)?.Driver ?? own;
         if (provider is not null && FollowsOptions(context, provider))
