@@ -87,6 +87,7 @@ internal sealed class ContextExtension(ImmutableDictionary<Type, Type> replaced,
         RequestEvents.AddTo(services);
         OracleConnectionService.AddTo(services);
         StreamingCommand.AddTo(services);
+        JoiningFacade.AddTo(services);
     }
 
     public void Validate(IDbContextOptions options)

@@ -114,6 +114,19 @@ public sealed partial class DependencyTests
         await host.Trace.WaitForAsync("partition");
     }
 
+    [Fact]
+    public void With_Autofac_the_only_job_needs_no_key()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.ConfigureContainer(new AutofacServiceProviderFactory());
+        builder.Services.AddDbContext<Shop>(options => database.Configure(options)).UseInMemoryElections()
+            .AddTenure<Shop>("shop").AddJob<Shop>("job", Schedule.Never, (_, _) => Task.CompletedTask);
+        using IHost host = builder.Build();
+
+        host.Services.GetRequiredService<JobSet>().Name.ShouldBe("shop");
+        host.Services.GetRequiredService<ScheduledJob>().Name.ShouldBe("job");
+    }
+
     private sealed class AutofacUser(IServiceProvider services) : IPartitionWork
     {
         private readonly ServiceTrace _trace = Autofac.ResolutionExtensions.Resolve<ServiceTrace>(services.GetAutofacRoot());

@@ -1,4 +1,3 @@
-using System.Reflection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -17,7 +16,7 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
             _ when IsFactory(node.Type) => Activator.CreateInstance(
                 typeof(LeaderFactory<>).MakeGenericType(node.Type.GenericTypeArguments), service, scope, node.IsSingleton)!,
             DbContextOptions options when IsFenced(options.ContextType) => OptionsOwner.Bind(options, scope),
-            DbContext context => Inspect(context, mayBeShared: node.IsSingleton || IsTiedByConstructor(context)),
+            DbContext context when !node.IsSingleton && !IsTiedByConstructor(context) => Tie(context),
             _ => service,
         };
     }
@@ -45,12 +44,10 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
         context.ContextId.Lease == 0 && contexts.Of(election).Contains(context.GetType());
 
     /// <summary>Ties a context from the application's own factory or pool, which no hook has seen.</summary>
-    private static DbContext Inspect(DbContext context, bool mayBeShared)
+    private static T Tie<T>(T context)
+        where T : DbContext
     {
-        if (!mayBeShared && ContextState.Find(context) is null) ContextOwnership.OnCreated(context, context.ContextId);
-        // Dapper may use a connection that exists already, before any event of EF Core.
-        if (AtomicTransaction.Of(RunContext.Current?.Effect) is not null && EntityFrameworkInternals.MayHaveConnection(context))
-            Participant.Join(ContextFences.Of(context), context);
+        if (ContextState.Find(context) is null) ContextOwnership.OnCreated(context, context.ContextId);
         return context;
     }
 
@@ -60,7 +57,7 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
     {
         public TContext CreateDbContext()
         {
-            using (scope.Enter()) return Inspect(TryConstruct() ?? factory.CreateDbContext());
+            using (scope.Enter()) return Tie(TryConstruct() ?? factory.CreateDbContext());
         }
 
         public Task<TContext> CreateDbContextAsync(CancellationToken cancellationToken = default)
@@ -72,7 +69,7 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
         private async Task<TContext> CreateAsync(CancellationToken cancellationToken)
         {
             CallerContext.Leave();
-            using (scope.Enter()) return Inspect(TryConstruct() ?? await factory.CreateDbContextAsync(cancellationToken));
+            using (scope.Enter()) return Tie(TryConstruct() ?? await factory.CreateDbContextAsync(cancellationToken));
         }
 
         /// <summary>
@@ -88,7 +85,5 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
             if (services.IsDisposed) return null;
             return ActivatorUtilities.CreateInstance<TContext>(services, services.GetRequiredService<DbContextOptions<TContext>>());
         }
-
-        private TContext Inspect(TContext context) => (TContext)ContextBinding.Inspect(context, mayBeShared: false);
     }
 }

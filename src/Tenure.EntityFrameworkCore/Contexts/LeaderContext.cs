@@ -5,7 +5,6 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Tenure.Jobs;
-using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 

@@ -2,7 +2,6 @@ using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Tenure.Jobs;
-using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
 using System.Diagnostics;
+using System.Transactions;
 using Dapper;
 using Npgsql;
 
@@ -15,8 +16,11 @@ public abstract class DriverCheckTests(Database database)
 
     protected Database Database => database;
 
-    /// <summary>Creates <c>add_order</c>, <c>place_order</c>, which calls that, and <c>count_orders</c>. None is declared read-only.</summary>
+    /// <summary>Creates two functions that write, and one that reads. None is declared read-only.</summary>
     protected abstract string[] Functions { get; }
+
+    /// <summary>Takes a lock for the session without waiting, and selects whether it has got that.</summary>
+    protected abstract string TryLock { get; }
 
     [SkippableFact]
     public async Task An_atomic_job_may_read()
@@ -46,7 +50,8 @@ public abstract class DriverCheckTests(Database database)
             if (throws) throw new TimeoutException();
         });
 
-        refusal.Message[..200].ShouldContain(MayHaveLanded);
+        refusal.Message.ShouldContain(MayHaveLanded);
+        Jobs.RunFailedException.Describe(refusal).ShouldEndWith("running it again repeats that write");
         (await database.ReadAsync()).ShouldBe(["seed", "outside"]);
     }
 
@@ -71,8 +76,7 @@ public abstract class DriverCheckTests(Database database)
         DbTransaction transaction = await own.BeginTransactionAsync();
         await leader.InWork(() => own.ExecuteAsync(Insert, transaction: transaction));
 
-        await leader.Leadership.ResignAsync();
-        await Eventually.IsTrueAsync("the end of the lease", () => leader.Leadership.Remaining == TimeSpan.Zero);
+        await EndLeaseAsync(leader);
 
         await leader.InWork(async () =>
         {
@@ -82,6 +86,57 @@ public abstract class DriverCheckTests(Database database)
             using (Leadership.Suppress()) await own.ExecuteAsync("INSERT INTO orders (text) VALUES ('log')");
         });
         (await database.ReadAsync()).ShouldBe(["seed", "log"]);
+    }
+
+    [SkippableFact]
+    public async Task A_lock_that_the_run_can_no_longer_release_ends_with_its_connection()
+    {
+        await using Leader leader = await Leader.StartAsync(database);
+        await using DbConnection own = await OpenAsync(), next = await OpenAsync();
+        (await leader.InWork(() => own.ExecuteScalarAsync<bool>(TryLock))).ShouldBeTrue();
+        await EndLeaseAsync(leader);
+
+        await Should.ThrowAsync<FenceRefusedException>(() => leader.InWork(() => own.ExecuteAsync("SELECT 'the release'")));
+        await own.CloseAsync();
+
+        await Eventually.IsTrueAsync("the lock is free", _ => next.ExecuteScalarAsync<bool>(TryLock));
+    }
+
+    [SkippableFact]
+    public async Task A_TransactionScope_rolls_back_after_the_lease()
+    {
+        await using Leader leader = await Leader.StartAsync(database);
+
+        await leader.InWork(async () =>
+        {
+            using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+            await using DbConnection own = database.Connect();
+            await own.ExecuteAsync("UPDATE orders SET text = 'former'");
+            await EndLeaseAsync(leader);
+        });
+
+        await using DbConnection next = database.Connect();
+        await next.ExecuteAsync("UPDATE orders SET text = 'next'");
+        (await database.ReadAsync()).ShouldBe(["next"]);
+    }
+
+    [SkippableFact]
+    public async Task A_read_stays_one_if_the_applications_tracing_removes_its_text()
+    {
+        await using AtomicHost host = new(database);
+        await host.StartAsync(async _ =>
+        {
+            await using DbConnection own = database.Connect();
+            await own.ExecuteAsync("SELECT 43");
+        });
+        using ActivityListener redaction = new()
+        {
+            ShouldListenTo = source => source.Name is "Npgsql" or "MySqlConnector",
+            ActivityStopped = span => span.Tags.Where(tag => tag.Value == "SELECT 43").ToList().ForEach(tag => span.SetTag(tag.Key, null)),
+        };
+        ActivitySource.AddActivityListener(redaction);
+
+        await Should.NotThrowAsync(() => host.Tester.RunJobAsync(host.Name));
     }
 
     [SkippableTheory]
@@ -113,6 +168,12 @@ public abstract class DriverCheckTests(Database database)
         });
 
         recorded.Count.ShouldBe(records ? 1 : 0);
+    }
+
+    private protected static async Task EndLeaseAsync(Leader leader)
+    {
+        await leader.Leadership.ResignAsync();
+        await Eventually.IsTrueAsync("the end of the lease", () => leader.Leadership.Remaining == TimeSpan.Zero);
     }
 
     /// <summary>Runs a job that saves an order, and then uses its own connection. It must fail for good.</summary>
@@ -149,6 +210,32 @@ public sealed class PostgresDriverCheckTests(PostgresDatabase database) : Driver
         "CREATE OR REPLACE FUNCTION place_order() RETURNS void LANGUAGE sql AS $$ SELECT add_order() $$",
         "CREATE OR REPLACE FUNCTION count_orders() RETURNS bigint LANGUAGE sql AS $$ SELECT count(*) FROM orders $$",
     ];
+
+    protected override string TryLock => "SELECT pg_try_advisory_lock(96)";
+
+    /// <summary>The refused call is the one at which Npgsql gives the insertion the name of the deletion.</summary>
+    [SkippableFact]
+    public async Task A_refusal_leaves_no_half_prepared_statement_to_a_request()
+    {
+        const string Add = "INSERT INTO orders (text) VALUES (@text)", Delete = "DELETE FROM orders WHERE text = @text";
+        await using Leader leader = await Leader.StartAsync(Database);
+        await using NpgsqlDataSource source = NpgsqlDataSource.Create(
+            $"{Database.Connect().ConnectionString};Max Auto Prepare=1;Auto Prepare Min Usages=2;Maximum Pool Size=1");
+        await EndLeaseAsync(leader);
+        await Should.ThrowAsync<FenceRefusedException>(() => leader.InWork(() => RunAsync("SELECT @text", "the run's first refusal")));
+        foreach (string statement in new[] { Delete, Delete, Add }) await RunAsync(statement, "first");
+
+        await Should.ThrowAsync<FenceRefusedException>(() => leader.InWork(() => RunAsync(Add, "stale")));
+        await RunAsync(Add, "seed");
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "first", "seed"]);
+
+        async Task RunAsync(string statement, string text)
+        {
+            await using DbConnection connection = await source.OpenConnectionAsync();
+            await connection.ExecuteAsync(statement, new { text });
+        }
+    }
 
     [SkippableFact]
     public async Task A_write_is_refused_before_it_is_sent_and_the_connection_stays_usable()
@@ -197,8 +284,7 @@ public sealed class PostgresDriverCheckTests(PostgresDatabase database) : Driver
     public async Task No_import_starts_after_the_lease()
     {
         await using Leader leader = await Leader.StartAsync(Database);
-        await leader.Leadership.ResignAsync();
-        await Eventually.IsTrueAsync("the end of the lease", () => leader.Leadership.Remaining == TimeSpan.Zero);
+        await EndLeaseAsync(leader);
         await using NpgsqlConnection own = (NpgsqlConnection)Database.Connect();
         await own.OpenAsync();
 
@@ -220,6 +306,8 @@ public sealed class MariaDriverCheckTests(MariaDatabase database) : DriverCheckT
         "CREATE OR REPLACE FUNCTION count_orders() RETURNS int RETURN (SELECT count(*) FROM orders)",
     ];
 
+    protected override string TryLock => "SELECT GET_LOCK('the job', 0)";
+
     [SkippableFact]
     public async Task A_command_can_still_be_cancelled_after_the_lease()
     {
@@ -230,8 +318,7 @@ public sealed class MariaDriverCheckTests(MariaDatabase database) : DriverCheckT
         Task running = leader.InWork(() => own.ExecuteAsync(sleep));
         await Eventually.IsTrueAsync("the command runs", _ => observer.ExecuteScalarAsync<bool>(
             "SELECT count(*) FROM information_schema.processlist WHERE info = 'SELECT SLEEP(600)'"));
-        await leader.Leadership.ResignAsync();
-        await Eventually.IsTrueAsync("the end of the lease", () => leader.Leadership.Remaining == TimeSpan.Zero);
+        await EndLeaseAsync(leader);
 
         await cancelled.CancelAsync();
 

@@ -182,6 +182,25 @@ public sealed class RunBoundaryTests(PostgresDatabase database) : IClassFixture<
         }
     }
 
+    [SkippableFact]
+    public async Task The_manuals_mailer_finishes_its_batch_as_a_former_leader()
+    {
+        await database.ResetAsync();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        AddSource(builder.Services.AddWorkTester());
+        builder.Services.AddTenure("shop").AddJob<Mailer>("mails", "@every 1m", async (job, _) =>
+        {
+            using (Leadership.Suppress()) await job.SendClaimedAsync(CancellationToken.None);
+        });
+        using IHost host = builder.Build();
+        WorkTester tester = host.Services.GetRequiredService<WorkTester>();
+        tester.IsFormerLeader = true;
+
+        await tester.RunJobAsync("mails");
+
+        (await database.ReadAsync()).ShouldBe(["seed", "sent"]);
+    }
+
     private static Task WriteLaterAsync(IServiceProvider services, Task ended)
     {
         IServiceScopeFactory scopes = services.GetRequiredService<IServiceScopeFactory>();
@@ -197,6 +216,15 @@ public sealed class RunBoundaryTests(PostgresDatabase database) : IClassFixture<
 
     private void AddSource(IServiceCollection services) => services.AddDbContext<Shop>(options => database.Configure(options))
         .AddSingleton<DbDataSource>(_ => NpgsqlDataSource.Create(database.Connect().ConnectionString));
+
+    private sealed class Mailer(DbDataSource source)
+    {
+        public async Task SendClaimedAsync(CancellationToken token)
+        {
+            await using DbConnection connection = await source.OpenConnectionAsync(token);
+            await connection.ExecuteAsync(Insert, new { text = "sent" });
+        }
+    }
 
     private sealed class Loop
     {

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
-
 namespace Tenure;
 
 /// <summary>The error for a service that was requested without a key, although the host has several.</summary>
@@ -12,8 +10,9 @@ internal static class AmbiguousService
 
     /// <summary>Returns the only keyed service of the type.</summary>
     public static TService Single<TService>(IServiceProvider provider, string kind, Func<TService, string> nameOf)
+        where TService : notnull
     {
-        TService[] all = [.. provider.GetKeyedServices<TService>(KeyedService.AnyKey)];
+        TService[] all = ServiceGraph.GetAllKeyed<TService>(provider);
         return all is [var only] ? only : throw Of<TService>(all.Length, kind, nameOf(all[0]));
     }
 }

@@ -58,7 +58,7 @@ public static partial class LeaderElectionBuilderExtensions
                 + $"tokens. Add {nameof(WithSqlFence)}() to it.");
         }
 
-        SqlFence[] fences = [.. services.GetKeyedServices<SqlFence>(KeyedService.AnyKey).DistinctBy(fence => fence.Scope)];
+        SqlFence[] fences = [.. ServiceGraph.GetAllKeyed<SqlFence>(services).DistinctBy(fence => fence.Scope)];
         return fences is [var only]
             ? services.GetRequiredKeyedService<SqlFence>(only.Scope)
             : throw new InvalidOperationException(

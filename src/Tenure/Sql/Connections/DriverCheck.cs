@@ -14,34 +14,50 @@ internal static class DriverCheck
     {
         ActivityListener listener = new()
         {
-            ShouldListenTo = source => source.Name is "Npgsql" or "MySqlConnector",
+            ShouldListenTo = source => DriverOf(source) is not null,
             Sample = Sample,
             ActivityStarted = OnStarted,
+            // The application's processors come later, and may remove the text.
+            ActivityStopped = command => (command.GetCustomProperty(nameof(OutsideCommands)) as OutsideCommands)?.ReadActivities(),
         };
         ActivitySource.AddActivityListener(listener);
         return listener;
     });
+
+    /// <summary>Who waits for the text of the activity that this thread is about to start.</summary>
+    [ThreadStatic]
+    private static OutsideCommands? _waiting;
 
     public static void Start() => _ = Listener.Value;
 
     private static ActivitySamplingResult Sample(ref ActivityCreationOptions<ActivityContext> activity)
     {
         string? text = NpgsqlStatements.TakeLast();
-        RunContext? run = CheckedRun(activity.Name);
-        if (run is { IsOver: true } && !IsCancellation()) run.ThrowIfOver("The connection cannot run a command");
-        if (AtomicOf(run) is not { } atomic) return ActivitySamplingResult.None;
-        atomic.Outside.ThrowIfWrites(text);
+        _waiting = null;
+        if (CheckedRun(activity.Name) is not { } run) return ActivitySamplingResult.None;
+        SqlProvider driver = DriverOf(activity.Source)!;
+        if (run.IsOver && driver.PrepareStop(clearsPools: run.IsFirstStop())) run.ThrowIfOver("The connection cannot run a command");
+        if (AtomicTransaction.Of(run.Effect) is not { IsOpen: true, HasCommitted: false } atomic) return ActivitySamplingResult.None;
+
+        Exception? refusal = atomic.Outside.FindRefusal(text);
+        if (refusal is not null && driver.PrepareStop(clearsPools: false)) throw refusal;
+        if (refusal is null && text is not null) return ActivitySamplingResult.None;
+        _waiting = atomic.Outside;
         return ActivitySamplingResult.PropagationData;
     }
 
     private static void OnStarted(Activity command)
     {
-        if (AtomicOf(CheckedRun(command.OperationName)) is not { } atomic) return;
+        if (_waiting is not { } outside) return;
+        _waiting = null;
         // The driver must add the command's text. But a span that the application's sampler has dropped must not be exported.
         if (!command.IsAllDataRequested) Untraced.Drop(command);
         command.IsAllDataRequested = true;
-        atomic.Outside.Watch(command);
+        command.SetCustomProperty(nameof(OutsideCommands), outside);
+        outside.Watch(command);
     }
+
+    private static SqlProvider? DriverOf(ActivitySource source) => SqlProviders.All.FirstOrDefault(each => each.Activities == source.Name);
 
     private static RunContext? CheckedRun(string operation) =>
         RunContext.Current is { Services.StopsCommands: true } run && !RunFlow.IsExempt && IsCommand(operation) ? run : null;
@@ -49,10 +65,4 @@ internal static class DriverCheck
     /// <summary>The application can rename Npgsql's commands, so this lists the other activities.</summary>
     private static bool IsCommand(string operation) =>
         operation is not ("Open" or "Rollback") && !operation.StartsWith("CONNECT ", StringComparison.Ordinal);
-
-    /// <summary>MySqlConnector cancels a command with another one, and only the stack shows that before it is sent.</summary>
-    private static bool IsCancellation() => Environment.StackTrace.Contains("MySqlConnection.Cancel(", StringComparison.Ordinal);
-
-    private static AtomicTransaction? AtomicOf(RunContext? run) =>
-        AtomicTransaction.Of(run?.Effect) is { IsOpen: true, HasCommitted: false } atomic ? atomic : null;
 }

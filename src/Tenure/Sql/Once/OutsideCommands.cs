@@ -21,13 +21,15 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
     /// <summary>Whether a write was found only after the driver had sent it.</summary>
     public bool HasWritten { get; private set; }
 
-    /// <summary>Refuses the next command if it writes, or if an earlier one has.</summary>
+    /// <summary>Returns an error if the next command writes, or if an earlier one has.</summary>
     /// <param name="text">Null if the driver shows it only afterwards.</param>
-    public void ThrowIfWrites(string? text)
+    public Exception? FindRefusal(string? text)
     {
-        ReadActivities();
-        if (HasWritten) throw Failure();
-        if (text is not null && Writes(text)) throw atomic.Refuse("write on a connection that is not in its transaction", fix: Fix);
+        if (HasWritten) return Failure();
+        if (text is null) return null;
+        if (Writes(text)) return atomic.Refuse("write on a connection that is not in its transaction", fix: Fix);
+        lock (_gate) _calls.UnionWith(StoredFunctions.CallsIn(text));
+        return null;
     }
 
     /// <summary>The driver adds the text after the activity's start.</summary>
@@ -56,15 +58,15 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
         }
     }
 
-    /// <summary>The job's record keeps the start of this message, so that an operator sees it before "Run again".</summary>
     public InvalidOperationException Failure() => new RunFailedException(
         "A write outside the run's transaction may have landed, and running it again repeats that write. "
-        + $"{atomic.Subject} cannot write on a connection that is not in its transaction: {Fix}");
+        + $"{atomic.Subject} cannot write on a connection that is not in its transaction: {Fix} "
+        + "A procedure, and a command whose text the driver does not show, count as writes.")
+    {
+        Summary = "a write outside its transaction, which may have landed, so that running it again repeats that write",
+    };
 
-    private bool Writes(string text) =>
-        StatementText.Writes(text, atomic.Provider.HasBackslashEscapes) && !SessionStatements.ChangesNoData(text);
-
-    private void ReadActivities(bool hasEnded = false)
+    public void ReadActivities(bool hasEnded = false)
     {
         lock (_gate)
         {
@@ -75,6 +77,9 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
             }
         }
     }
+
+    private bool Writes(string text) =>
+        StatementText.Writes(text, atomic.Provider.HasBackslashEscapes) && !SessionStatements.ChangesNoData(text);
 
     private void Read(Activity command)
     {

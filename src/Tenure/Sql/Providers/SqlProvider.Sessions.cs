@@ -40,6 +40,13 @@ internal abstract partial class SqlProvider
     public virtual Task<string?> PrepareAtomicRunAsync(DbConnection connection, CancellationToken cancellationToken) =>
         Task.FromResult<string?>(null);
 
+    /// <summary>The source of the activities that the driver starts before its commands; null if it has none.</summary>
+    public virtual string? Activities => null;
+
+    /// <summary>Precedes the refusal of a command in its activity. Returns false if that would do harm, so that it must run.</summary>
+    /// <param name="clearsPools">The run may hold a lock in a session, and can no longer release it. So that session must end.</param>
+    public virtual bool PrepareStop(bool clearsPools) => true;
+
     /// <summary>Whether closing the connection deletes its database.</summary>
     public virtual bool IsTemporary(DbConnection connection) => false;
 

@@ -44,7 +44,7 @@ internal sealed class Registration(string name)
     public bool HasManyElections => Workload?.HasManyElections == true;
 
     /// <summary>Returns everything that a host runs, in the order in which it was added.</summary>
-    public static IReadOnlyList<Registration> AllIn(IServiceProvider host) => [.. host.GetKeyedServices<Registration>(KeyedService.AnyKey)];
+    public static IReadOnlyList<Registration> AllIn(IServiceProvider host) => ServiceGraph.GetAllKeyed<Registration>(host);
 
     public static Registration? Find(IServiceProvider host, string name) => host.GetKeyedService<Registration>(name);
 

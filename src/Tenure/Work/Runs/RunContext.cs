@@ -8,6 +8,7 @@ internal sealed class RunContext(Leadership leadership)
 {
     private volatile bool _hasLetGo;
     private volatile bool _hasFailed;
+    private bool _wasStopped;
 
     /// <summary>The run of the calling code, unless that has let go.</summary>
     public static RunContext? Current => RunFlow.Current?.Run is { HasLetGo: false } run ? run : null;
@@ -31,6 +32,9 @@ internal sealed class RunContext(Leadership leadership)
     public bool HasLetGo => _hasLetGo;
 
     public bool IsOver => _hasFailed || leadership.Remaining == TimeSpan.Zero;
+
+    /// <summary>Returns true only once.</summary>
+    public bool IsFirstStop() => !Interlocked.Exchange(ref _wasStopped, true);
 
     public void Begin(IEffect effect)
     {

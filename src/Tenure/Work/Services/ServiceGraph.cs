@@ -22,6 +22,16 @@ internal sealed class ServiceGraph(IEnumerable<ServiceDescriptor> descriptors, I
 
     private readonly ConcurrentDictionary<(Type Type, object? Key), ServiceNode> _nodes = [];
 
+    /// <summary>Returns the services of all keys. Autofac does not know <see cref="KeyedService.AnyKey"/>, and lists none.</summary>
+    public static T[] GetAllKeyed<T>(IServiceProvider host)
+        where T : notnull
+    {
+        T[] all = [.. host.GetKeyedServices<T>(KeyedService.AnyKey)];
+        if (all is not [] || host.GetService<ServiceGraph>() is not { } graph) return all;
+        IEnumerable<object?> keys = graph._keyed.Where(each => each.ServiceType == typeof(T)).Select(each => each.ServiceKey).Distinct();
+        return [.. keys.SelectMany(host.GetKeyedServices<T>)];
+    }
+
     public ServiceNode Find(Type type, object? key) =>
         _nodes.GetOrAdd((type, key), static (service, graph) => graph.Create(service.Type, service.Key), this);
 

@@ -59,6 +59,17 @@ internal sealed class MySqlProvider : SqlProvider
 
     public override bool CatalogTakesSnapshot => true;
 
+    public override string Activities => "MySqlConnector";
+
+    /// <remarks>It cancels a command, and ends a <c>TransactionScope</c>, with commands that only the stack reveals in time.</remarks>
+    public override bool PrepareStop(bool clearsPools)
+    {
+        if (clearsPools) Type.GetType("MySqlConnector.MySqlConnection, MySqlConnector")?.GetMethod("ClearAllPools")?.Invoke(null, []);
+        string stack = Environment.StackTrace;
+        return !stack.Contains("MySqlConnection.Cancel(", StringComparison.Ordinal)
+            && !stack.Contains("MySqlConnector.Core.EnlistedTransactionBase.", StringComparison.Ordinal);
+    }
+
     public override bool MatchesConnection(string typeName) => typeName is "MySqlConnection";
 
     /// <remarks>The drivers leave the port out of the data source.</remarks>

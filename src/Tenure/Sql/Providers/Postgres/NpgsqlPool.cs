@@ -4,7 +4,7 @@ using System.Reflection;
 
 namespace Tenure;
 
-/// <summary>Reaches the pool behind a connection of Npgsql. Safety does not depend on this class.</summary>
+/// <summary>Reaches the pool behind a connection of Npgsql.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A member that is trimmed counts as changed.")]
 internal static class NpgsqlPool
 {
@@ -18,6 +18,28 @@ internal static class NpgsqlPool
 
     /// <summary>The connection's own <c>ClearPool</c> misses the pool of a data source, such as EF Core builds for enums.</summary>
     public static void Clear(DbConnection connection) => Array.ForEach(PoolsOf(connection), pool => Call(pool, "Clear"));
+
+    /// <summary>
+    /// With <c>Max Auto Prepare</c>, Npgsql counts a statement as prepared before its activity starts. If it is then not sent, its
+    /// session would later run another statement of the same name in its place. So that session must never be lent again.
+    /// </summary>
+    /// <returns>False if the pools cannot be found.</returns>
+    public static bool TryClearAll(bool onlyIfPreparing)
+    {
+        Type? reporter = Type.GetType("Npgsql.MetricsReporter, Npgsql");
+        FieldInfo? source = reporter?.GetField("_dataSource", Internal);
+        MethodInfo? clear = Type.GetType("Npgsql.NpgsqlDataSource, Npgsql")?.GetMethod("Clear", Internal | BindingFlags.Public);
+        if (reporter?.GetField("Reporters", BindingFlags.Static | BindingFlags.NonPublic)?.GetValue(null) is not IEnumerable<object> all)
+            return false;
+        if (source is null || clear is null) return false;
+
+        object[] pools;
+        lock (all) pools = [.. all.Select(source.GetValue)!];
+        foreach (object pool in pools.Where(pool => !onlyIfPreparing || Prepares(pool))) clear.Invoke(pool, []);
+        return true;
+
+        static bool Prepares(object pool) => (Read(pool, "Settings") as DbConnectionStringBuilder)?["Max Auto Prepare"] is not 0;
+    }
 
     /// <summary>A pool that has never connected needs nothing, and its database may be down.</summary>
     public static Task ReloadTypesAsync(DbConnection connection, CancellationToken cancellationToken) => Task.WhenAll(

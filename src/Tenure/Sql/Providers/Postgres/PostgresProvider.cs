@@ -156,6 +156,10 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override bool UnmarksWhenLending(DbConnection connection) => NpgsqlPool.Resets(connection);
 
+    public override string Activities => "Npgsql";
+
+    public override bool PrepareStop(bool clearsPools) => NpgsqlPool.TryClearAll(onlyIfPreparing: !clearsPools);
+
     public override void ClearPool(DbConnection connection) => NpgsqlPool.Clear(connection);
 
     public override Task ReloadTypesAsync(DbConnection connection, CancellationToken cancellationToken) =>
