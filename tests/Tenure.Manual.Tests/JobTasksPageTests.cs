@@ -43,7 +43,8 @@ public sealed class JobTasksPageTests : IDisposable
     [Theory]
     [InlineData("docs/library/jobs.md")]
     [InlineData("docs/library/atomic-jobs.md")]
-    public void The_examples_are_the_code_of_these_tests(string page) => new ManualPage(page).ShouldHaveItsCodeInThisFile();
+    public void The_examples_are_the_code_of_these_tests(string page) => new ManualPage(page).ShouldHaveItsCodeIn(
+        "tests/Tenure.Manual.Tests/JobTasksPageTests.cs", "tests/Tenure.EntityFrameworkCore.Tests/Application/RunBoundaryTests.cs");
 
     [Fact]
     public void The_examples_of_the_reference_are_the_code_of_tests() => new ManualPage("docs/reference/jobs.md").ShouldHaveItsCodeIn(

@@ -196,7 +196,7 @@ public sealed class RunBoundaryTests(PostgresDatabase database) : IClassFixture<
         WorkTester tester = host.Services.GetRequiredService<WorkTester>();
         tester.IsFormerLeader = true;
 
-        await tester.RunJobAsync("mails");
+        await Should.ThrowAsync<OperationCanceledException>(() => tester.RunJobAsync("mails"));
 
         (await database.ReadAsync()).ShouldBe(["seed", "sent"]);
     }
