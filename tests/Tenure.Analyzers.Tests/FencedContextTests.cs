@@ -45,12 +45,14 @@ public sealed class FencedContextTests
         await all.ExecuteDeleteAsync(lost);
         await shop.Database.ExecuteSqlAsync($"DELETE FROM orders", lost);
         await [|new Shop().SaveChangesAsync(lost)|];
-        await [|shop.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders")|];
+        await shop.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders");
+        var own = shop.Database.GetDbConnection();
+        await own.ExecuteAsync("DELETE FROM orders");
         await shop.Database.ExecuteFencedAsync(async _ =>
         {
             await shop.SaveChangesAsync(lost);
             await shop.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders");
-            await [|archive.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders")|];
+            await archive.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders");
             await [|other.ExecuteAsync("DELETE FROM orders")|];
             [|File.Delete("orders.csv")|];
         });

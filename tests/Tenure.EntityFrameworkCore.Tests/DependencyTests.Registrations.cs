@@ -115,7 +115,7 @@ public sealed partial class DependencyTests
     }
 
     [Fact]
-    public void With_Autofac_the_only_job_needs_no_key()
+    public void With_Autofac_the_host_finds_its_registrations_and_the_only_job()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.ConfigureContainer(new AutofacServiceProviderFactory());
@@ -123,6 +123,7 @@ public sealed partial class DependencyTests
             .AddTenure<Shop>("shop").AddJob<Shop>("job", Schedule.Never, (_, _) => Task.CompletedTask);
         using IHost host = builder.Build();
 
+        Registration.AllIn(host.Services).ShouldHaveSingleItem();
         host.Services.GetRequiredService<JobSet>().Name.ShouldBe("shop");
         host.Services.GetRequiredService<ScheduledJob>().Name.ShouldBe("job");
     }

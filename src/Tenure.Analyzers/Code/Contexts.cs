@@ -21,18 +21,23 @@ internal static class Contexts
     public static IOperation? Of(IInvocationOperation call) => In(call.Instance ?? call.Arguments.FirstOrDefault()?.Value);
 
     /// <summary>
-    /// Whether a registration fences the call's context. The container does not know a context that the code makes
+    /// Whether a registration fences the call's context, or its connection. The container does not know a context that the code makes
     /// itself.
     /// </summary>
     public static bool IsRegistered(IOperation operation, TypeCode code)
     {
-        if (operation is not IInvocationOperation call || !Own(call.TargetMethod)) return false;
-        IOperation? context = Of(call) ?? (Flows.Root(call) is { } query ? In(code.Flows.First(query)) : null);
+        if (operation is not IInvocationOperation call) return false;
+        IOperation? first = Flows.Root(call) is { } root ? code.Flows.First(root) : null;
+        bool usesItsConnection = IsConnection(call.Instance ?? call.Arguments.FirstOrDefault()?.Value) || IsConnection(first);
+        if (!Own(call.TargetMethod) && !usesItsConnection) return false;
+        IOperation? context = Of(call) ?? In(first);
         IOperation? origin = context?.Named() is { } variable ? code.Flows.First(variable)?.Plain() : context;
         bool isHandmade = origin is IObjectCreationOperation made
             && !made.Arguments.Any(argument => argument.Value.Type.IsA(Namespace, "DbContextOptions"));
         return !isHandmade && code.Registrations.FencesContexts;
     }
+
+    private static bool IsConnection(IOperation? value) => value?.Plain() is IInvocationOperation { TargetMethod.Name: "GetDbConnection" };
 
     private static IOperation? In(IOperation? value) => value?.DescendantsAndSelf().FirstOrDefault(part => part.Type.IsContext());
 }

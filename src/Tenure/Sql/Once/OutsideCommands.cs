@@ -11,8 +11,8 @@ namespace Tenure;
 internal sealed class OutsideCommands(AtomicTransaction atomic)
 {
     private const string Fix =
-        "inject DbConnection, which joins it, in place of the driver's data source or a new connection. If the write may repeat, as "
-        + "a log's may, run it inside Leadership.Suppress().";
+        "inject DbConnection or a context of AddDbContext, which join it, in place of a data source or a new connection. If the write "
+        + "may repeat, as a log's may, run it inside Leadership.Suppress().";
 
     private readonly Lock _gate = new();
     private readonly List<Activity> _unread = [];
