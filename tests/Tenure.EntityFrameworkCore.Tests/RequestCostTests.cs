@@ -66,37 +66,25 @@ public sealed class RequestCostTests(SqliteDatabase database) : IClassFixture<Sq
     }
 
     [Theory]
-    [InlineData("fixed", true)]
-    [InlineData("middleware", true)]
-    [InlineData("service", false)]
-    [InlineData("static", false)]
-    public async Task Only_options_that_a_request_cannot_change_are_spared(string way, bool areSpared)
+    [InlineData("middleware")]
+    [InlineData("options")]
+    public async Task The_connection_of_a_plain_context_is_cheap_and_still_follows_each_request(string way)
     {
         using Tenancy tenancy = new(way);
-        int builds = 0;
-        using ServiceProvider host = WithTenure<Shop>(new ServiceCollection().AddLogging().AddSingleton(tenancy)
-            .AddDbContext<Shop>((scope, options) =>
-            {
-                builds++;
-                string name = way switch { "service" => scope.GetService<Tenancy>()!.Current, "static" => tenancy.Current, _ => "shared" };
-                TestContext.AllowMany(options).UseNpgsql($"Host=127.0.0.1;Database={name}");
-            }));
-        if (way == "static") DatabaseOf("acme").ShouldBe("acme");
-        for (int request = 0; request < 300; request++) DatabaseOf("shared").ShouldBe("shared");
+        using ServiceProvider host = WithTenure<Plain>(new ServiceCollection().AddLogging().AddDbContext<Plain>(options =>
+            options.UseNpgsql($"Host=127.0.0.1;Database={(way == "options" ? tenancy.Current : "shared")}")
+                .ConfigureWarnings(warnings => warnings.Ignore(CoreEventId.ManyServiceProvidersCreatedWarning))));
 
-        await Eventually.IsTrueAsync("a request is spared the options, or not", () =>
-        {
-            int before = builds;
-            return DatabaseOf("shared") == "shared" && (builds == before) == areSpared;
-        });
-        DatabaseOf("globex").ShouldBe(way == "fixed" ? "shared" : "globex");
+        await Eventually.IsTrueAsync("fewer bytes than the options", () =>
+            BytesOf(host, scope => scope.GetRequiredService<DbConnection>())
+            < BytesOf(host, scope => scope.GetRequiredService<DbContextOptions<Plain>>()));
 
-        string DatabaseOf(string tenant)
+        foreach (string tenant in Enumerable.Repeat("shared", 300).Concat(["acme", "shared", "globex"]))
         {
             tenancy.Current = tenant;
             using IServiceScope request = host.CreateScope();
-            if (way == "middleware" && tenant != "shared") tenancy.Redirect(request.ServiceProvider.GetRequiredService<Shop>());
-            return request.ServiceProvider.GetRequiredService<DbConnection>().Database;
+            if (way == "middleware" && tenant != "shared") tenancy.Redirect(request.ServiceProvider.GetRequiredService<Plain>());
+            request.ServiceProvider.GetRequiredService<DbConnection>().Database.ShouldBe(tenant);
         }
     }
 
@@ -203,6 +191,8 @@ public sealed class RequestCostTests(SqliteDatabase database) : IClassFixture<Sq
             if (tenancy.Way == "constructor") tenancy.Redirect(this);
         }
     }
+
+    private sealed class Plain(DbContextOptions<Plain> options) : DbContext(options);
 
     private sealed class LateChooser(DbContextOptions<LateChooser> options, Tenancy tenancy) : DbContext(options)
     {

@@ -16,25 +16,25 @@ internal sealed class ConnectionCopies
 {
     private volatile Original? _last;
 
-    public DbConnection Of(IServiceProvider scope, Type type, FixedConnection? shortcut)
+    public DbConnection Of(IServiceProvider scope, Type type)
     {
-        if (shortcut?.TryCopy(scope) is { } copy) return copy;
+        if (_last is not null && TryCopy(type, scope.GetRequiredKeyedService<OptionsPreview>(type).Build(scope)) is { } early) return early;
         DbContext context = (DbContext)scope.GetRequiredService(type);
         DbContextOptions? options = EntityFrameworkInternals.OptionsIfUnused(context);
-        RelationalOptionsExtension? provider = options is null ? null : FindProvider(options);
-        if (provider is not null && _last is { } last && last.Serves(context, provider))
-        {
-            shortcut?.Compare(last.Connection);
-            return ContextDataSource.Copy(last.Connection);
-        }
+        if (TryCopy(context.GetType(), options) is { } copy) return copy;
 
-        if (options is not null && (_last is not null || provider is null)) shortcut?.Compare(original: null);
+        RelationalOptionsExtension? provider = options is null ? null : FindProvider(options);
         DbConnection own = context.Database.GetDbConnection();
         own = (own as WorkConnection)?.Driver ?? own;
         if (provider is not null && FollowsOptions(context, provider))
             _last = new(context.GetType(), provider, ContextDataSource.Copy(own));
         return ContextDataSource.Copy(own);
     }
+
+    private DbConnection? TryCopy(Type context, DbContextOptions? options) =>
+        options is not null && FindProvider(options) is { } provider && _last is { } last && last.Serves(context, provider)
+            ? ContextDataSource.Copy(last.Connection)
+            : null;
 
     /// <summary>Returns null if the options let the application's code choose the connection.</summary>
     private static RelationalOptionsExtension? FindProvider(DbContextOptions options)
@@ -71,8 +71,8 @@ internal sealed class ConnectionCopies
     {
         private readonly FieldInfo[] _sources = SourcesOf(Provider);
 
-        public bool Serves(DbContext context, RelationalOptionsExtension provider) =>
-            context.GetType() == Context && provider.GetType() == Provider.GetType()
+        public bool Serves(Type context, RelationalOptionsExtension provider) =>
+            context == Context && provider.GetType() == Provider.GetType()
             && provider.ConnectionString == Provider.ConnectionString
             && _sources.All(field => Equals(field.GetValue(provider), field.GetValue(Provider)));
     }

@@ -30,7 +30,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     {
         if (!_contexts.TryAdd(typeof(TContext), EntityFrameworkLeaderElectionBuilderExtensions.CreateFence<TContext>)) return;
         if (_contexts.Count == 1) application.Services.AddKeyedSingleton(application.Name, (host, _) => FindDefault(host));
-        application.Services.AddKeyedSingleton(typeof(TContext), (host, _) => FixedConnection.Of<TContext>(host));
+        application.Services.AddKeyedSingleton<OptionsPreview, OptionsPreview<TContext>>(typeof(TContext));
         application.ForEachElection(
             election => election.FenceContexts<TContext>(host => host.GetRequiredKeyedService<SqlFence>(election.Name)));
     }
@@ -65,11 +65,7 @@ internal sealed class NamedContexts(HostedApplication application) : Application
     public override IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
         _contexts.ToDictionary(each => each.Key, each => each.Value(host, fence, options))[DefaultIn(host).Context];
 
-    public override DbConnection CreateConnection(IServiceProvider scope)
-    {
-        Type context = ContextIn(scope);
-        return _copies.Of(scope, context, application.Tenants is null ? scope.GetRequiredKeyedService<FixedConnection>(context) : null);
-    }
+    public override DbConnection CreateConnection(IServiceProvider scope) => _copies.Of(scope, ContextIn(scope));
 
     public override Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost) =>
         AtomicRun.RunAsync((DbContext)scope.GetRequiredService(ContextIn(scope)), scope, tick, step, work, lost);

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
-using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 

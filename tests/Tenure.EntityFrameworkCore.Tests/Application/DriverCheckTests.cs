@@ -208,7 +208,7 @@ public sealed class PostgresDriverCheckTests(PostgresDatabase database) : Driver
     [
         $"CREATE OR REPLACE FUNCTION add_order() RETURNS void LANGUAGE sql AS $$ {Insert} $$",
         "CREATE OR REPLACE FUNCTION place_order() RETURNS void LANGUAGE sql AS $$ SELECT add_order() $$",
-        "CREATE OR REPLACE FUNCTION count_orders() RETURNS bigint LANGUAGE sql AS $$ SELECT count(*) FROM orders $$",
+        "CREATE OR REPLACE FUNCTION count_orders() RETURNS bigint RETURN (SELECT count(*) FROM orders WHERE text <> 'delete')",
     ];
 
     protected override string TryLock => "SELECT pg_try_advisory_lock(96)";

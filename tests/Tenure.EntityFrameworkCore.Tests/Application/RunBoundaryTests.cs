@@ -74,6 +74,75 @@ public sealed class RunBoundaryTests(PostgresDatabase database) : IClassFixture<
         await kept!.Value.DisposeAsync();
     }
 
+    [SkippableFact]
+    public async Task A_task_whose_transaction_has_ended_with_the_job_does_not_commit_the_rest()
+    {
+        TaskCompletionSource begun = new(), ended = new();
+        Task left = Task.CompletedTask;
+        await using AtomicHost host = new(database);
+        await host.RunAsync(job =>
+        {
+            left = job.PublishAsync(async handler =>
+            {
+                await using var transaction = await handler.Shop.Database.BeginTransactionAsync();
+                await handler.Shop.AddOrderAsync("first half");
+                begun.SetResult();
+                await ended.Task;
+                await handler.Shop.AddOrderAsync("second half");
+            });
+            return begun.Task;
+        });
+
+        ended.SetResult();
+
+        await Should.ThrowAsync<FenceRefusedException>(left);
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
+    public async Task A_task_stays_suppressed_and_a_scoped_connection_does_not()
+    {
+        TaskCompletionSource ended = new();
+        Task left = Task.CompletedTask;
+        await using AtomicHost host = new(database)
+        {
+            Register = services => services.AddDbContext<Shop>(options => database.Configure(options)).AddScoped(_ => database.Connect()),
+        };
+        await Should.ThrowAsync<FormatException>(() => host.RunAsync(async job =>
+        {
+            using (Leadership.Suppress())
+            {
+                left = WriteLaterAsync(job.Services, ended.Task);
+                await job.Connection.ExecuteAsync(Insert, new { text = "log" });
+            }
+
+            await job.Connection.ExecuteAsync(Insert, new { text = "rolled back" });
+            ended.SetResult();
+            await left;
+            throw new FormatException();
+        }));
+
+        (await database.ReadAsync()).ShouldBe(["seed", "log", "context", "connection"]);
+    }
+
+    [SkippableFact]
+    public async Task What_a_singleton_keeps_from_a_failed_job_serves_requests()
+    {
+        await using AtomicHost host = new(database) { IsAtomic = false };
+        Code? kept = null;
+        await host.StartAsync(_ =>
+        {
+            kept = new(host.Services.CreateScope().ServiceProvider);
+            throw new FormatException($"{kept.Shop} {kept.Connection}");
+        });
+        await Should.ThrowAsync<FormatException>(() => host.Tester.RunJobAsync(host.Name));
+
+        await kept!.Shop.AddOrderAsync("context");
+        await kept.Connection.ExecuteAsync(Insert, new { text = "connection" });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "context", "connection"]);
+    }
+
     /// <summary>A singleton bus resolves from the host, so nothing can construct the log outside the run.</summary>
     [SkippableTheory]
     [InlineData(false)]

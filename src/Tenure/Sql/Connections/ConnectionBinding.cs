@@ -12,7 +12,7 @@ internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBin
         (WorkServices.IsConnection(node.Type) && node.Key is null, service) switch
         {
             (true, WorkConnection or WorkDataSource) => service,
-            (true, DbConnection connection) when !scope.IsSuppressed => Wrap(connection, scope, node.IsSingleton),
+            (true, DbConnection connection) => Wrap(connection, scope, node.IsSingleton),
             (true, DbDataSource source) => new WorkDataSource(source, scope),
             _ => contexts?.Bind(node, service, scope) ?? service,
         };
@@ -20,7 +20,8 @@ internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBin
     /// <summary>The scope's end closes what is left open in the wrapper, before the container disposes of the connection.</summary>
     private static WorkConnection Wrap(DbConnection connection, WorkScope scope, bool isShared)
     {
-        WorkConnection wrapper = WorkConnection.Over(connection, scope.Origin);
+        // A scoped service that is first needed while the run is suppressed may serve it afterwards.
+        WorkConnection wrapper = WorkConnection.Over(connection, scope.IsSuppressed ? default : scope.Origin);
         if (!isShared) scope.Track(wrapper);
         return wrapper;
     }

@@ -49,9 +49,11 @@ internal sealed class ContainerConnections : IObserver<DiagnosticListener>, IObs
         public object Create(IServiceProvider scope)
         {
             object service = create(scope);
-            return RunContext.Current?.Services?.FencesConnections == true && service is DbConnection driver and not WorkConnection
-                ? WorkConnection.Over(driver, RunOrigin.Here)
-                : service;
+            if (RunContext.Current?.Services?.FencesConnections != true || service is not DbConnection driver) return service;
+            // A profiler's connection shows no dialect, and its commands are still stopped at the driver.
+            if (driver is WorkConnection || !SqlProviders.All.Any(each => each.MatchesConnection(driver.GetType().Name))) return service;
+            // Anybody else may be creating a singleton, which then also serves requests.
+            return WorkConnection.Over(driver, RunOrigin.Here is { IsOfScope: true } origin ? origin : default);
         }
     }
 }

@@ -156,9 +156,10 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
             return null;
         }
 
-        run.ThrowIfOver("The DbConnection cannot run a command");
         SqlFence fence = FenceOf(run);
         SqlProvider provider = fence.Row(driver, run.Token).Provider;
+        if (run.IsOver && run.IsFirstStop()) provider.PrepareStop(clearsPools: true);
+        run.ThrowIfOver("The DbConnection cannot run a command");
         string text = command.CommandText;
         string code = StatementText.CodeOf(text, provider.HasBackslashEscapes);
         bool writes = command.CommandType != CommandType.Text || StatementText.Writes(text, provider.HasBackslashEscapes);

@@ -230,6 +230,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             if (Connection.State is not (ConnectionState.Closed or ConnectionState.Broken) && run.FindUnsaved?.Invoke() is { } context)
                 throw Refuse($"leave changes unsaved in a {context} that is not its scope's own instance of that class");
             // Without Tenure, the end of its connection would roll back a transaction that the run has left open.
+            scope.Context.HasCutTransaction = Savepoints.InnermostOwner is not null;
             await Savepoints.RollBackAllAsync();
             await TakeTurnAsync(this, checksFirst: true);
             _hasWorkEnded = true;

@@ -61,7 +61,8 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
     public InvalidOperationException Failure() => new RunFailedException(
         "A write outside the run's transaction may have landed, and running it again repeats that write. "
         + $"{atomic.Subject} cannot write on a connection that is not in its transaction: {Fix} "
-        + "A procedure, and a command whose text the driver does not show, count as writes.")
+        + "A procedure, and a command whose text the driver does not show, count as writes. So does a function with a "
+        + "writing statement, unless it is declared as read-only.")
     {
         Summary = "a write outside its transaction, which may have landed, so that running it again repeats that write",
     };

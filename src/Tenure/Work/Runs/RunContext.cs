@@ -31,6 +31,11 @@ internal sealed class RunContext(Leadership leadership)
 
     public bool HasLetGo => _hasLetGo;
 
+    public bool HasEnded => _hasLetGo || _hasFailed;
+
+    /// <summary>Whether its end has rolled back its code's transaction. A task that goes on in that would commit only the rest.</summary>
+    public bool HasCutTransaction { get; set; }
+
     public bool IsOver => _hasFailed || leadership.Remaining == TimeSpan.Zero;
 
     /// <summary>Returns true only once.</summary>
@@ -45,8 +50,8 @@ internal sealed class RunContext(Leadership leadership)
     /// <summary>Ends a tick or a seed. What it has left running is ordinary code after a success, and is refused otherwise.</summary>
     public void End(bool hasSucceeded)
     {
-        _hasLetGo = hasSucceeded;
-        _hasFailed = !hasSucceeded;
+        _hasLetGo = hasSucceeded && !HasCutTransaction;
+        _hasFailed = !_hasLetGo;
         Interlocked.CompareExchange(ref leadership.LatestEffect, null, this);
     }
 
@@ -55,12 +60,15 @@ internal sealed class RunContext(Leadership leadership)
     public void ThrowIfOver(string refused)
     {
         if (!IsOver) return;
+        bool isLeftBehind = _hasFailed || (Scope?.IsDisposed == true && Current == this);
         string message = _hasFailed
-            ? $"{refused}: it belongs to a run of '{Token.Scope}' that has failed or was cancelled. Await each task that a run starts. "
-                + "Start a loop that outlives the run inside Leadership.Suppress()."
-            : $"{refused}: it belongs to the leadership {Token}, which is over. Stop when the work's cancellation token is cancelled.";
+            ? $"{refused}: it belongs to a run of '{Token.Scope}' that has failed or was cancelled, or has left a transaction open."
+            : $"{refused}: it belongs to the leadership {Token}, which is over.";
+        message += isLeftBehind
+            ? " Await each task that a run starts. Start a loop that outlives the run inside Leadership.Suppress()."
+            : " Let this error end the work.";
         // Nobody observes the exception of a task that was left behind.
-        if (_hasFailed) Services?.FailedWrites.Add(leadership, message, isTransient: true);
+        if (isLeftBehind) Services?.FailedWrites.Add(leadership, message, isTransient: true);
         throw FenceRefusedException.By("sql", FenceProblem.LeaseEnded, Token, new FenceStatus(Token.Scope, null), message);
     }
 }

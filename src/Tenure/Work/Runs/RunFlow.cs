@@ -36,7 +36,7 @@ internal sealed class RunFlow : IDisposable
     public bool IsResolving { get; private set; }
 
     /// <summary>The run that the application has left with <see cref="Leadership.Suppress"/>.</summary>
-    public RunContext? Suppressed { get; private set; }
+    public RunContext? Suppressed { get; private init; }
 
     private bool Exempts { get; init; }
 
@@ -61,11 +61,10 @@ internal sealed class RunFlow : IDisposable
         return new(run: null, Current) { Exempts = true, Suppressed = suppressed };
     }
 
-    /// <summary>A loop that was started meanwhile keeps this value, but is no longer inside the block.</summary>
+    /// <summary>A loop that was started meanwhile keeps this value, but creates nothing for the scope any more.</summary>
     public void Dispose()
     {
         IsResolving = false;
-        Suppressed = null;
         if (Current?.Run == Run) Ambient.Value = _previous;
     }
 }

@@ -18,6 +18,8 @@ internal readonly record struct RunOrigin(RunContext? Run, bool IsOfScope)
         if (Run is null or { HasLetGo: true } || fences?.Invoke(Run) == false) return caller;
         // The scope of a whole leadership serves each of its ticks.
         bool servesCaller = !IsOfScope || (Run.Effect is null && caller?.Leadership == Run.Leadership);
-        return servesCaller ? caller ?? Run : Run;
+        if (!servesCaller) return Run;
+        // A singleton may keep the object for requests.
+        return caller ?? (IsOfScope || !Run.HasEnded ? Run : null);
     }
 }

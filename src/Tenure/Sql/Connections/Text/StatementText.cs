@@ -36,7 +36,7 @@ internal static partial class StatementText
     /// <summary>Queries, and statements about a session or its transaction. MySqlConnector cancels a command with KILL.</summary>
     [GeneratedRegex(
         @"^[\s(]*(SELECT|WITH|VALUES|TABLE|SHOW|DESCRIBE|EXPLAIN|ANALYZE|DECLARE|FETCH|CLOSE|PRAGMA|SET|RESET|USE|LOCK"
-        + @"|UNLOCK|LISTEN|UNLISTEN|SAVEPOINT|RELEASE|ROLLBACK|COMMIT|START|BEGIN|KILL|XA)\b",
+        + @"|UNLOCK|LISTEN|UNLISTEN|SAVEPOINT|RELEASE|ROLLBACK|COMMIT|START|BEGIN|KILL|XA|MOVE|DISCARD|DEALLOCATE)\b",
         Keywords)]
     private static partial Regex StartOfRead();
 

@@ -22,7 +22,7 @@ internal static partial class StoredFunctions
         List<(string Name, string Body)> others = [];
         while (await rows.ReadAsync(cancellationToken))
         {
-            if (rows[1] is string { Length: > 0 } body && !Write().IsMatch(body)) others.Add((rows.GetString(0), body));
+            if (rows[1] is string { Length: > 0 } body && !Writes(body, provider)) others.Add((rows.GetString(0), body));
             else writers.Add(rows.GetString(0));
         }
 
@@ -35,11 +35,18 @@ internal static partial class StoredFunctions
         return writers;
     }
 
+    /// <summary>Strings count only where they may be executed.</summary>
+    private static bool Writes(string body, SqlProvider provider)
+    {
+        string code = StatementText.CodeOf(body, provider.HasBackslashEscapes);
+        return Write().IsMatch(code.Contains("EXECUTE", StringComparison.OrdinalIgnoreCase) ? body : code);
+    }
+
     [GeneratedRegex("""(?<![\w$])(?<name>(?>[\w$]+))["`]?\s*\(""")]
     private static partial Regex Call();
 
     [GeneratedRegex(
-        @"\b(INSERT|UPDATE(?<!\b(FOR|KEY)\s+UPDATE)|DELETE|MERGE|REPLACE(?!\s*\()|TRUNCATE|CREATE|ALTER|DROP|REFRESH|COPY|EXECUTE|CALL)\b",
+        @"\b(INSERT|UPDATE(?<!\b(FOR|KEY)\s+UPDATE)|DELETE|MERGE|REPLACE(?!\s*\()|TRUNCATE|CREATE|ALTER|DROP|REFRESH|COPY|CALL)\b",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Write();
 }

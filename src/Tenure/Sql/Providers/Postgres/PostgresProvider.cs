@@ -73,7 +73,9 @@ internal sealed class PostgresProvider : SqlProvider
 
     /// <remarks>Native functions, such as generators of ids, are volatile without writing.</remarks>
     public override string WritingFunctions => """
-        SELECT CAST(proname AS text), CASE WHEN lanname IN ('sql', 'plpgsql') THEN prosrc END
+        SELECT CAST(proname AS text), CASE
+            WHEN prosrc = '' THEN substring(pg_get_functiondef(pg_proc.oid) FROM 'LANGUAGE.*')
+            WHEN lanname IN ('sql', 'plpgsql') THEN prosrc END
         FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language ON pg_language.oid = prolang
         WHERE provolatile = 'v' AND pronamespace <> CAST('pg_catalog' AS regnamespace) AND lanname NOT IN ('c', 'internal')
         """;

@@ -1,0 +1,60 @@
+using System.Reflection;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>
+/// Runs the code of <c>AddDbContext</c> for a request that only needs a connection, because that code may choose a tenant in any way.
+/// It leaves out the context, and the default warnings, which are most of the cost.
+/// </summary>
+internal abstract class OptionsPreview
+{
+    /// <summary>Returns null if anything but these options could decide the connection of the scope's context.</summary>
+    public abstract DbContextOptions? Build(IServiceProvider scope);
+}
+
+internal sealed class OptionsPreview<TContext>(ServiceGraph graph, IServiceProvider host) : OptionsPreview
+    where TContext : DbContext
+{
+    /// <summary>The bytes of a constructor that only passes its parameter on, also in a debug build.</summary>
+    private const int EmptyConstructor = 9;
+
+    private static readonly CoreOptionsExtension Defaults = RelationalOptionsExtension.WithDefaultWarningConfiguration(new());
+
+    private readonly bool _decides = host.GetType().Assembly == typeof(ServiceProvider).Assembly
+        && ScopedOptions.AreUsedBy<TContext>(graph)
+        && graph.Find(typeof(TContext), key: null).Construction?.Arguments is [ServiceNode { Type: var parameter }]
+        && parameter == typeof(DbContextOptions<TContext>)
+        && OnlyPassesOptionsOn(typeof(TContext));
+
+    public override DbContextOptions? Build(IServiceProvider scope)
+    {
+        if (!_decides || scope.GetRequiredService<ScopedOptions>().AreBuilt) return null;
+        DbContextOptionsBuilder<TContext> builder = new();
+        ((IDbContextOptionsBuilderInfrastructure)builder).AddOrUpdateExtension(Defaults.WithApplicationServiceProvider(scope));
+        foreach (var configuration in scope.GetServices<IDbContextOptionsConfiguration<TContext>>())
+        {
+            if (configuration is not FenceConfiguration<TContext>) configuration.Configure(scope, builder);
+        }
+
+        return builder.Options;
+    }
+
+    private static bool OnlyPassesOptionsOn(Type type) => type == typeof(DbContext)
+        || (type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic) is [var only]
+            && only.GetMethodBody()?.GetILAsByteArray()?.Length <= EmptyConstructor && OnlyPassesOptionsOn(type.BaseType!));
+}
+
+/// <summary>Whether a scope has built the options of a context, which its code may then have moved to another database.</summary>
+internal sealed class ScopedOptions
+{
+    public bool AreBuilt { get; set; }
+
+    /// <summary>Whether each scope gets its options from EF Core's own factory.</summary>
+    public static bool AreUsedBy<TContext>(ServiceGraph graph)
+        where TContext : DbContext =>
+        graph.Find(typeof(DbContextOptions<TContext>), key: null).Descriptor is { Lifetime: ServiceLifetime.Scoped } options
+        && options.ImplementationFactory?.Method.Module == typeof(DbContext).Module;
+}
