@@ -17,6 +17,7 @@ public sealed partial class UnusedCodeTests
         // Kestrel
         "CreateContext", "ProcessRequestAsync", "DisposeContext", "BindAsync", "ApplicationProtocol", "GetClientCertificateAsync",
         "GetCredential", "IsBypassed", // IWebProxy
+        "ApplyServices", // EF Core
         "OnNext", "OnError", // IObserver
         "PostgresDefaultBackend", // The library finds it by a string
         "AcquireTime", "RenewTime", "Uid", // Kubernetes

@@ -79,9 +79,10 @@ public abstract partial class SqlFenceTests<TDatabase>
         using CancellationTokenSource cancellation = new();
         await using ServiceProvider host = await BuildAsync(shop => shop.AddJob<IServiceProvider>(Job, Schedule.Never, RunAsync));
 
-        await Should.ThrowAsync<OperationCanceledException>(
-            host.GetRequiredService<WorkTester>().RunJobAsync(Job, tenant: null, cancellation.Token));
+        Exception? failure = await Record.ExceptionAsync(
+            () => host.GetRequiredService<WorkTester>().RunJobAsync(Job, tenant: null, cancellation.Token));
 
+        failure.ShouldBeAssignableTo<OperationCanceledException>(failure?.ToString());
         await using DbConnection observer = await database.OpenAsync();
         (await CountAsync(observer)).ShouldBe(0);
 

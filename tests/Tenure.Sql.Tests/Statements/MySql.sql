@@ -1031,7 +1031,7 @@ ROLLBACK TO SAVEPOINT tenure_log; RELEASE SAVEPOINT tenure_log
 DO 0; SHOW VARIABLES WHERE variable_name = 'autocommit' AND value = 'OFF' OR variable_name = 'innodb_snapshot_isolation' AND value = 'ON'
 
 -- MySqlProvider (literal)
-SELECT routine_name FROM information_schema.routines
+SELECT routine_name, routine_definition FROM information_schema.routines
 WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')
 
 -- MySqlRecordTable (literal)

@@ -712,7 +712,10 @@ RELEASE tenure_refused
 ROLLBACK;BEGIN ISOLATION LEVEL
 
 -- PostgresProvider (literal)
-SELECT CAST(proname AS text) FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language ON pg_language.oid = prolang
+SELECT CAST(proname AS text), CASE
+    WHEN prosrc = '' THEN substring(pg_get_functiondef(pg_proc.oid) FROM 'LANGUAGE.*')
+    WHEN lanname IN ('sql', 'plpgsql') THEN prosrc END
+FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language ON pg_language.oid = prolang
 WHERE provolatile = 'v' AND pronamespace <> CAST('pg_catalog' AS regnamespace) AND lanname NOT IN ('c', 'internal')
 
 -- PostgresProvider (literal)

@@ -132,7 +132,12 @@ public sealed class EditedScheduleTests : IAsyncLifetime
 
         _saved = new("30 1 * * *");
         await onInformed.RefreshAsync();
-        await Eventually.IsTrueAsync("it is stored", async token => (await Report.GetStatusAsync(token))!.Expression == "30 1 * * *");
+        await Eventually.IsTrueAsync("it is stored", async token =>
+        {
+            // A write that has met the other replica's is repeated by this clock.
+            _shop.Clock.Advance(TimeSpan.FromMilliseconds(250));
+            return (await Report.GetStatusAsync(token))!.Expression == "30 1 * * *";
+        });
         await informed.StopAsync();
         _shop.Clock.Advance(TimeSpan.FromMinutes(60));
         JobDispatcher set = _shop.Services.GetRequiredKeyedService<HostedJobSet>("shop").Dispatcher;
