@@ -52,13 +52,6 @@ internal sealed partial class Session(Stage stage, Rival rival, Scenario scenari
     public Task<Outcome> RunPlainAsync() => ObserveAsync(async () =>
     {
         await using Bank bank = stage.OpenPlain(stage.Direct, retries: false);
-        if (stage.Product == Product.MariaDbSnapshots && scenario.Work is Work.AtomicJob or Work.Step)
-        {
-            // An atomic run behaves as on MySQL.
-            await bank.Database.OpenConnectionAsync();
-            await bank.Database.ExecuteSqlRawAsync("SET innodb_snapshot_isolation = OFF");
-        }
-
         await RunAsync(bank);
     });
 

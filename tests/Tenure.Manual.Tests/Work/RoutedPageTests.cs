@@ -23,7 +23,7 @@ public sealed class RoutedPageTests : IDisposable
     public void The_examples_are_the_code_of_these_tests() => new ManualPage("docs/library/routing.md").ShouldHaveItsCodeInThisFile();
 
     [Fact]
-    public async Task A_standby_responds_with_the_leaders_prices_and_only_the_context_of_an_endpoint_is_fenced()
+    public async Task A_standby_responds_with_the_leaders_prices_and_the_writes_of_an_endpoint_are_fenced()
     {
         await using WebApplication leader = Replica(_first), standby = Replica(_second);
         await leader.StartAsync();
@@ -32,7 +32,7 @@ public sealed class RoutedPageTests : IDisposable
 
         (await _client.GetStringAsync($"{standby.Urls.Single()}/prices")).ShouldBe("tea 3");
         await RaiseAsync(new SqlFence("prices"), "prices");
-        (await PostAsync(standby, "/dapper")).ShouldBe(HttpStatusCode.OK);
+        (await PostAsync(standby, "/dapper")).ShouldBe(HttpStatusCode.ServiceUnavailable);
         (await PostAsync(standby, "/context")).ShouldBe(HttpStatusCode.ServiceUnavailable);
 
         WebApplication Replica(PortLease port)
