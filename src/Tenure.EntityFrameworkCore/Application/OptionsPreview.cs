@@ -32,8 +32,7 @@ internal sealed class OptionsPreview<TContext>(ServiceGraph graph, IServiceProvi
     public override DbContextOptions? Build(IServiceProvider scope)
     {
         if (!_decides || scope.GetRequiredService<ScopedOptions>().AreBuilt) return null;
-        DbContextOptionsBuilder<TContext> builder = new();
-        ((IDbContextOptionsBuilderInfrastructure)builder).AddOrUpdateExtension(Defaults.WithApplicationServiceProvider(scope));
+        DbContextOptionsBuilder<TContext> builder = new(new Unsorted([Defaults.WithApplicationServiceProvider(scope)]));
         foreach (var configuration in scope.GetServices<IDbContextOptionsConfiguration<TContext>>())
         {
             if (configuration is not FenceConfiguration<TContext>) configuration.Configure(scope, builder);
@@ -45,6 +44,18 @@ internal sealed class OptionsPreview<TContext>(ServiceGraph graph, IServiceProvi
     private static bool OnlyPassesOptionsOn(Type type) => type == typeof(DbContext)
         || (type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic) is [var only]
             && only.GetMethodBody()?.GetILAsByteArray()?.Length <= EmptyConstructor && OnlyPassesOptionsOn(type.BaseType!));
+
+    /// <summary>EF Core's own options sort their extensions by name at each change, which no connection needs.</summary>
+    private sealed class Unsorted(IDbContextOptionsExtension[] all) : DbContextOptions<TContext>
+    {
+        public override IEnumerable<IDbContextOptionsExtension> Extensions => all;
+
+        public override TExtension? FindExtension<TExtension>()
+            where TExtension : class => (TExtension?)Array.Find(all, static each => each.GetType() == typeof(TExtension));
+
+        public override DbContextOptions WithExtension<TExtension>(TExtension extension) =>
+            new Unsorted([.. all.Where(each => each.GetType() != extension.GetType()), extension]);
+    }
 }
 
 /// <summary>Whether a scope has built the options of a context, which its code may then have moved to another database.</summary>
