@@ -139,7 +139,7 @@ public sealed partial class PostgresFenceTests
                 await using DbTransaction transaction =
                     await Task.Run(() => fence.BeginTransactionAsync(pooled, leadership.Token, lost), lost);
                 await LoseSessionAsync(pooled, transaction);
-                await fence.RaiseAsync(next, Token(long.MaxValue), lost);
+                await fence.RaiseAsync(next, Token(leadership.Token.Number + 1), lost);
                 reopened.TrySetResult(await Record.ExceptionAsync(() => pooled.OpenAsync(lost)));
                 await Task.Delay(Timeout.Infinite, lost);
             });

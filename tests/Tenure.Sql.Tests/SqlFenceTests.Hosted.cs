@@ -73,6 +73,30 @@ public abstract partial class SqlFenceTests<TDatabase>
         }
     }
 
+    [SkippableFact]
+    public async Task A_claim_inside_ExecuteAsync_does_not_commit_after_its_run_was_cancelled()
+    {
+        using CancellationTokenSource cancellation = new();
+        await using ServiceProvider host = await BuildAsync(shop => shop.AddJob<IServiceProvider>(Job, Schedule.Never, RunAsync));
+
+        Exception? failure = await Record.ExceptionAsync(
+            () => host.GetRequiredService<WorkTester>().RunJobAsync(Job, tenant: null, cancellation.Token));
+
+        failure.ShouldBeAssignableTo<OperationCanceledException>(failure?.ToString());
+        await using DbConnection observer = await database.OpenAsync();
+        (await CountAsync(observer)).ShouldBe(0);
+
+        Task RunAsync(IServiceProvider services, Tick tick, CancellationToken lost)
+        {
+            (SqlFence fence, FencingToken token) = (services.GetRequiredService<SqlFence>(), Leadership.Current!.Token);
+            return fence.ExecuteAsync(services.GetRequiredService<DbDataSource>(), token, async (connection, transaction, none) =>
+            {
+                if (await fence.ClaimOnceAsync(transaction, token, tick, none)) await CountOnceAsync(connection, transaction, none);
+                await cancellation.CancelAsync();
+            }, CancellationToken.None);
+        }
+    }
+
     private string Job => $"{Scope}-job";
 
     private async Task<ServiceProvider> BuildAsync(Action<TenureBuilder> addJob)

@@ -35,11 +35,18 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
     public SqlFence? FenceOf(string election, Type context) =>
         _registrations.Contains(election) ? FencesOf(election).GetValueOrDefault(context) : null;
 
-    /// <summary>Returns the token's fence if the connection leads to the database of a context that its election has named.</summary>
-    public SqlFence? FenceAt(DbConnection connection, SqlProvider provider, FencingToken token)
+    /// <summary>Returns the run's fence if the connection leads to the database of a context that its election has named.</summary>
+    public SqlFence? FenceAt(DbConnection connection, SqlProvider provider, RunContext run)
     {
         Location database = new(provider, provider.ServerOf(connection), connection.Database);
-        return SqlFence.FindFor(token, election => _located.GetValueOrDefault((election, database)));
+        return SqlFence.FindFor(run.Token, election => _located.GetValueOrDefault((election, database)) ?? FindInTenant(election));
+
+        SqlFence? FindInTenant(string election) => run.Scope is not { IsDisposed: false, PrepareNested: { } enterTenant } ? null
+            : OwnScope.Read(host, scope =>
+            {
+                enterTenant(scope);
+                return _registrations[election].FirstOrDefault(named => Locate(scope, named.Context) == database)?.Fence(host);
+            });
     }
 
     /// <summary>Returns null for a context that has no database without a tenant.</summary>

@@ -59,9 +59,11 @@ internal sealed class UnregisteredContexts : IObserver<DiagnosticListener>, IObs
         SqlProvider? provider = SqlProviders.All.FirstOrDefault(each => each.MatchesConnection(connection.GetType().Name));
         if (provider is null || provider.IsExperimental || (provider.Enlists && SessionFence.IsInScope)) return;
         if (FencedConnection.Find(connection) is { IsOpeningFenced: true } or { Working: not null }) return;
-        if (FencedContexts.Of(run.Services!)?.FenceAt(connection, provider, token) is not { } fence) return;
+        if (FencedContexts.Of(run.Services!)?.FenceAt(connection, provider, run) is not { } fence) return;
         try
         {
+            // In a tenant's own database, this may be the leadership's first connection.
+            if (!fence.HasRaised(connection, token)) Synchronously.Run(() => fence.TryRaiseAsync(connection, token, CancellationToken.None));
             Synchronously.Run(() => SessionFence.AddAsync(
                 fence.Row(connection, token), run, () => Caller?.Token == token, willRemove: false, CancellationToken.None));
         }

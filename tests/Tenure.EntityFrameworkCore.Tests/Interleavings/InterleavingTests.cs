@@ -49,9 +49,7 @@ public sealed class InterleavingTests(ITestOutputHelper output)
         await works.StartAsync();
         List<string> differences = [];
         int total = 0, listed = 0, errors = 0;
-        // An atomic run switches snapshot isolation off, so MariaDB without that is its reference.
-        foreach (Scenario scenario in scenarios.Where(each =>
-            product != Product.MariaDbSnapshots || each.Work is not (Work.AtomicJob or Work.Step)))
+        foreach (Scenario scenario in scenarios)
         {
             foreach (Timing timing in scenario.Points.SelectMany(point => new Timing[] { new(point, false), new(point, true) }))
             {

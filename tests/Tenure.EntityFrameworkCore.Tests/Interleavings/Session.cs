@@ -52,6 +52,13 @@ internal sealed partial class Session(Stage stage, Rival rival, Scenario scenari
     public Task<Outcome> RunPlainAsync() => ObserveAsync(async () =>
     {
         await using Bank bank = stage.OpenPlain(stage.Direct, retries: false);
+        if (stage.Product == Product.MariaDbSnapshots && scenario.Work is (Work.AtomicJob or Work.Step))
+        {
+            // As an atomic run does. The pool resets it.
+            await bank.Database.OpenConnectionAsync();
+            await bank.Database.ExecuteSqlRawAsync("SET innodb_snapshot_isolation = OFF");
+        }
+
         await RunAsync(bank);
     });
 

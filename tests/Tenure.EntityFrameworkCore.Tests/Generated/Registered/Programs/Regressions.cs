@@ -27,7 +27,16 @@ internal static class Regressions
         // Dapper cancels a command whose reader has failed. What the driver sends for that is no write of the job.
         Atomic(Engine.MariaDb, Use(Way.DbConnection, 1,
             Blocks.Catch([Leaves.DapperReturning(2, isBad: true, isSync: true, isScalar: false)]))),
+
+        // The host knows only the default database. The successor's context has to raise the fence in the tenant's.
+        OwnOptionsAfterTakeover(Engine.Postgres),
+        OwnOptionsAfterTakeover(Engine.MariaDb),
+        OwnOptionsAfterTakeover(Engine.Sqlite),
     ];
+
+    private static Plan OwnOptionsAfterTakeover(Engine engine) =>
+        Atomic(engine, Blocks.Use(Way.Branch, Site.SingletonBus, 1, isInjected: false, [Mishaps.Takeover(), Leaves.ForeignContext(2)]))
+            with { Setup = new(engine, Wiring.Tenants, Retries: false), Kind = Kind.TenantJob, SuccessorRunsFirst = true };
 
     private static Plan Atomic(Engine engine, params Step[] body)
     {
