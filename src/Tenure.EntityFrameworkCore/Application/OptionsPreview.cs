@@ -21,7 +21,7 @@ internal sealed class OptionsPreview<TContext>(ServiceGraph graph, IServiceProvi
     /// <summary>The bytes of a constructor that only passes its parameter on, also in a debug build.</summary>
     private const int EmptyConstructor = 9;
 
-    private static readonly CoreOptionsExtension Defaults = RelationalOptionsExtension.WithDefaultWarningConfiguration(new());
+    private static readonly CoreOptionsExtension Defaults = RelationalOptionsExtension.WithDefaultWarningConfiguration(new Core());
 
     private readonly bool _decides = host.GetType().Assembly == typeof(ServiceProvider).Assembly
         && ScopedOptions.AreUsedBy<TContext>(graph)
@@ -45,16 +45,24 @@ internal sealed class OptionsPreview<TContext>(ServiceGraph graph, IServiceProvi
         || (type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic) is [var only]
             && only.GetMethodBody()?.GetILAsByteArray()?.Length <= EmptyConstructor && OnlyPassesOptionsOn(type.BaseType!));
 
+    /// <summary>EF Core's own copy first builds its default warnings anew, and then replaces them.</summary>
+    private sealed class Core : CoreOptionsExtension
+    {
+        protected override CoreOptionsExtension Clone() => (CoreOptionsExtension)MemberwiseClone();
+    }
+
     /// <summary>EF Core's own options sort their extensions by name at each change, which no connection needs.</summary>
     private sealed class Unsorted(IDbContextOptionsExtension[] all) : DbContextOptions<TContext>
     {
         public override IEnumerable<IDbContextOptionsExtension> Extensions => all;
 
         public override TExtension? FindExtension<TExtension>()
-            where TExtension : class => (TExtension?)Array.Find(all, static each => each.GetType() == typeof(TExtension));
+            where TExtension : class => (TExtension?)Array.Find(all, static each => KeyOf(each) == typeof(TExtension));
 
         public override DbContextOptions WithExtension<TExtension>(TExtension extension) =>
-            new Unsorted([.. all.Where(each => each.GetType() != extension.GetType()), extension]);
+            new Unsorted([.. all.Where(each => KeyOf(each) != KeyOf(extension)), extension]);
+
+        private static Type KeyOf(IDbContextOptionsExtension each) => each is Core ? typeof(CoreOptionsExtension) : each.GetType();
     }
 }
 
