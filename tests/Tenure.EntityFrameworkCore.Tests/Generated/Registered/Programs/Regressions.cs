@@ -34,9 +34,12 @@ internal static class Regressions
         OwnOptionsAfterTakeover(Engine.Sqlite),
     ];
 
-    private static Plan OwnOptionsAfterTakeover(Engine engine) =>
-        Atomic(engine, Blocks.Use(Way.Branch, Site.SingletonBus, 1, isInjected: false, [Mishaps.Takeover(), Leaves.ForeignContext(2)]))
-            with { Setup = new(engine, Wiring.Tenants, Retries: false), Kind = Kind.TenantJob, SuccessorRunsFirst = true };
+    private static Plan OwnOptionsAfterTakeover(Engine engine)
+    {
+        Step handler = Blocks.Use(Way.Branch, Site.SingletonBus, 1, isInjected: false, [Mishaps.Takeover(), Leaves.ForeignContext(2)]);
+        Plan plan = new(Seed: 0, new(engine, Wiring.Tenants, Retries: false), Kind.TenantJob) { SuccessorRunsFirst = true };
+        return plan with { Root = plan.Root with { Body = [handler] } };
+    }
 
     private static Plan Atomic(Engine engine, params Step[] body)
     {
