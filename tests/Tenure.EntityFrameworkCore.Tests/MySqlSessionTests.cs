@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 namespace Tenure.EntityFrameworkCore.Tests;
 
 /// <summary>What a context of leader work leaves on a session of MariaDB or MySQL.</summary>
+[Collection(nameof(KeptSessions))]
 public abstract class MySqlSessionTests<TDatabase>(TDatabase database) : IClassFixture<TDatabase>
     where TDatabase : Database
 {

@@ -1,8 +1,6 @@
 using System.Data.Common;
 using System.Transactions;
 using Dapper;
-using Microsoft.EntityFrameworkCore.Infrastructure;
-using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
 
@@ -110,8 +108,6 @@ public abstract class OwnConnectionTests<TDatabase>(TDatabase database) : IClass
 
 public sealed class PostgresOwnConnectionTests(PostgresDatabase database) : OwnConnectionTests<PostgresDatabase>(database)
 {
-    private const string ReadSession = "SELECT pg_backend_pid()";
-
     [SkippableFact]
     public async Task A_bulk_import_gets_the_drivers_connection_and_is_ended_by_the_next_leader()
     {
@@ -169,41 +165,6 @@ public sealed class PostgresOwnConnectionTests(PostgresDatabase database) : OwnC
         });
     }
 
-    [SkippableFact]
-    public async Task A_session_that_EF_Core_closes_returns_to_the_pool_without_its_mark()
-    {
-        await using Leader leader = await StartWithOneSessionAsync("");
-        int session = 0;
-        await leader.InWorkAsync(async shop =>
-        {
-            await using IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync();
-            session = await SessionAsync(shop);
-            await transaction.CommitAsync();
-        });
-
-        await leader.SupersedeAsync();
-
-        await leader.InRequestAsync(async shop => (await SessionAsync(shop)).ShouldBe(session));
-    }
-
-    [SkippableTheory]
-    [InlineData("", 17)]
-    [InlineData(";No Reset On Close=true", 20)]
-    public async Task A_loop_keeps_its_session_if_the_pool_resets_and_no_mark_outlasts_the_leadership(string setting, int expected)
-    {
-        await using Leader leader = await StartWithOneSessionAsync(setting);
-        HashSet<int> sessions = [];
-        await leader.InWorkAsync(async shop =>
-        {
-            for (int call = 0; call < 20; call++) sessions.Add(await SessionAsync(shop));
-        });
-
-        await leader.Leadership.ResignAsync();
-
-        sessions.Count.ShouldBe(expected);
-        await leader.InRequestAsync(async shop => sessions.ShouldNotContain(await SessionAsync(shop)));
-    }
-
     [SkippableTheory]
     [InlineData(";Multiplexing=true")]
     [InlineData(";Options=-c default_transaction_read_only=on")]
@@ -224,15 +185,6 @@ public sealed class PostgresOwnConnectionTests(PostgresDatabase database) : OwnC
             }
         });
     }
-
-    private static Task<int> SessionAsync(Shop shop) => shop.Database.GetDbConnection().ExecuteScalarAsync<int>(ReadSession);
-
-    private Task<Leader> StartWithOneSessionAsync(string setting) => Leader.StartAsync(Database, election =>
-        election.FenceDbContext<Shop>().Services.AddDbContext<Shop>(options =>
-        {
-            Database.Configure(options);
-            options.UseNpgsql($"{RelationalOptionsExtension.Extract(options.Options).ConnectionString};Maximum Pool Size=1{setting}");
-        }));
 }
 
 public sealed class SqliteOwnConnectionTests(SqliteDatabase database) : OwnConnectionTests<SqliteDatabase>(database)

@@ -86,8 +86,14 @@ public abstract class TenantDatabaseTests<TServer>(TServer server) : IClassFixtu
             "count", Schedule.Never, (stock, _, token) => stock.Database.ExecuteSqlRawAsync("DELETE FROM shelves", token)));
 
         await Eventually.IsTrueAsync("the migrations have left none", async _ => await CountAsync() == 0);
-        foreach (string tenant in tenants) await replica.Services.GetRequiredService<WorkTester>().RunJobAsync("count", tenant: tenant);
-        await Eventually.IsTrueAsync("the jobs have left a few", async _ => await CountAsync() is > 0 and <= KeptPools);
+        WorkTester tester = replica.Services.GetRequiredService<WorkTester>();
+        foreach (string tenant in tenants) await tester.RunJobAsync("count", tenant: tenant);
+        await Eventually.IsTrueAsync("the jobs have left a few", async token =>
+        {
+            // The stop of another test's run empties all pools of the process.
+            await tester.RunJobAsync("count", tenants[0], token);
+            return await CountAsync() is > 0 and <= KeptPools;
+        });
 
         async Task<long> CountAsync() => (await admin.Database.SqlQueryRaw<long>(query).ToListAsync()).Single();
     }

@@ -141,7 +141,12 @@ public sealed class EditedScheduleTests : IAsyncLifetime
         await informed.StopAsync();
         _shop.Clock.Advance(TimeSpan.FromMinutes(60));
         JobDispatcher set = _shop.Services.GetRequiredKeyedService<HostedJobSet>("shop").Dispatcher;
-        await Eventually.IsTrueAsync("it follows", () => set.Find("report")!.Definition.Options.Expression == "30 1 * * *");
+        await Eventually.IsTrueAsync("it follows", async token =>
+        {
+            // It follows at the first read after it has seen the record, and this clock brings no further read.
+            await Should.ThrowAsync<Exception>(() => Report.RefreshAsync(token));
+            return set.Find("report")!.Definition.Options.Expression == "30 1 * * *";
+        });
         _shop.Clock.Advance(TimeSpan.FromMinutes(30));
 
         await Eventually.IsTrueAsync("the job has run", () => _shop.Ticks.Any());
