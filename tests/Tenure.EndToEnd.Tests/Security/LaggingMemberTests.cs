@@ -48,7 +48,7 @@ public sealed class LaggingMemberTests : IDisposable
         (await AsRootAsync("doctor", cluster.Endpoints)).Text.ShouldContain("nobody leads: 1 of 3 voters respond");
 
         CommandOutput refused = await AsRootAsync("backup", late.ClientUrl, _folder["backup"]);
-        refused.ExitCode.ShouldBe(1);
+        refused.ExitCode.ShouldBe(1, refused.ErrorText);
         refused.ErrorText.ShouldContain("use another member, or stop this one and save its data with 'tenure backup DATA-DIR FILE'");
         await late.StopAsync();
         (await TenureCommand.RunAsync("backup", late.DataFolder, _folder["backup"])).Text.ShouldStartWith("saved");

@@ -92,7 +92,10 @@ public abstract class DriverCheckTests(Database database)
     public async Task A_lock_that_the_run_can_no_longer_release_ends_with_its_connection()
     {
         await using Leader leader = await Leader.StartAsync(database);
-        await using DbConnection own = await OpenAsync(), next = await OpenAsync();
+        await using DbConnection own = database.Connect(), next = await OpenAsync();
+        // A pool of its own, because whoever borrows the session next would release the lock.
+        own.ConnectionString += ";Application Name=own";
+        await own.OpenAsync();
         (await leader.InWork(() => own.ExecuteScalarAsync<bool>(TryLock))).ShouldBeTrue();
         await EndLeaseAsync(leader);
 
@@ -314,10 +317,10 @@ public sealed class MariaDriverCheckTests(MariaDatabase database) : DriverCheckT
         await using Leader leader = await Leader.StartAsync(Database);
         await using DbConnection own = Database.Connect(), observer = Database.Connect();
         using CancellationTokenSource cancelled = new();
-        CommandDefinition sleep = new("SELECT SLEEP(600)", commandTimeout: 0, cancellationToken: cancelled.Token);
+        CommandDefinition sleep = new("SELECT SLEEP(240)", commandTimeout: 0, cancellationToken: cancelled.Token);
         Task running = leader.InWork(() => own.ExecuteAsync(sleep));
         await Eventually.IsTrueAsync("the command runs", _ => observer.ExecuteScalarAsync<bool>(
-            "SELECT count(*) FROM information_schema.processlist WHERE info = 'SELECT SLEEP(600)'"));
+            "SELECT count(*) FROM information_schema.processlist WHERE info = 'SELECT SLEEP(240)'"));
         await EndLeaseAsync(leader);
 
         await cancelled.CancelAsync();
