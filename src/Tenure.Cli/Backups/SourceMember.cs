@@ -93,7 +93,7 @@ internal sealed class SourceMember(MemberClient client) : IDisposable
 
     public CommandFailedException Failure(EtcdException exception) => exception.GetBaseException() is OutOfMemoryException
         ? new UsageException(MemoryBudget.TooSmall)
-        : new($"{Url}: {EtcdctlVariables.Explain(exception)}");
+        : new CommandFailedException($"{Url}: {EtcdctlVariables.Explain(exception)}");
 
     public void Dispose() => client.Dispose();
 }

@@ -63,7 +63,8 @@ internal sealed class UnregisteredContexts : IObserver<DiagnosticListener>, IObs
         try
         {
             // In a tenant's own database, this may be the leadership's first connection.
-            if (!fence.HasRaised(connection, token)) Synchronously.Run(() => fence.TryRaiseAsync(connection, token, CancellationToken.None));
+            if (!fence.HasRaised(connection, token))
+                Synchronously.Run(() => fence.TryRaiseAsync(connection, token, CancellationToken.None));
             Synchronously.Run(() => SessionFence.AddAsync(
                 fence.Row(connection, token), run, () => Caller?.Token == token, willRemove: false, CancellationToken.None));
         }
