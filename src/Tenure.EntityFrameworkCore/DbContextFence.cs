@@ -13,20 +13,12 @@ namespace Tenure.EntityFrameworkCore;
 /// The fence in a context's default database, which the host checks and raises. Each call uses a context of its own. A context
 /// that needs a tenant has no such database, and its fences are raised only by <see cref="ConnectionFence"/>.
 /// </summary>
-internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fence) : IDatabaseFence
+internal class DbContextFence<TContext>(IServiceProvider services, SqlFence sqlFence) : DatabaseFence(sqlFence)
     where TContext : DbContext
 {
     private bool _hasLoggedDeferral;
 
-    protected SqlFence Fence => fence;
-
-    public bool BatchesRaises => Jobs.Works;
-
-    public DbDataSource Source => new ContextDataSource(services, typeof(TContext));
-
-    public SpareConnection Spare => LazyInitializer.EnsureInitialized(ref field, () => new SpareConnection(fence, this));
-
-    private JobRaiser Jobs => LazyInitializer.EnsureInitialized(ref field, () => new JobRaiser(fence, this));
+    public override DbDataSource Source => new ContextDataSource(services, typeof(TContext));
 
     /// <exception cref="InvalidOperationException">The context's writes would not be fenced.</exception>
     public static IFence Create(IServiceProvider services, SqlFence fence, SqlFenceOptions? options)
@@ -53,25 +45,17 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         return fence.IsGroup ? new DbContextGroupFence<TContext>(services, fence) : new DbContextFence<TContext>(services, fence);
     }
 
-    public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Spare.RaiseAsync([token], () =>
-        Jobs.RaiseAsync(
-            token,
-            () => UseConnectionAsync(
-                connection => fence.EnsureRaisedAsync(connection, token, cancellationToken), withoutDatabase: false, cancellationToken),
-            cancellationToken));
-
-    public Task<ServerStatus?> ReadServerAsync(CancellationToken cancellationToken) => fence.ReadServerAsync(this, cancellationToken);
-
-    public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) => UseConnectionAsync(
-        connection => fence.GetStatusAsync(connection, cancellationToken),
-        new FenceStatus(fence.Scope, null),
+    public override Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) => UseConnectionAsync(
+        connection => Fence.GetStatusAsync(connection, cancellationToken),
+        new FenceStatus(Fence.Scope, null),
         cancellationToken,
         checksGuards: true);
 
-    public Task<T?> UseAsync<T>(Func<SqlFence, DbConnection, Task<T>> action, CancellationToken cancellationToken) =>
-        UseConnectionAsync<T?>(async connection => await action(fence, connection), withoutDatabase: default, cancellationToken);
+    public override Task<T?> UseAsync<T>(Func<SqlFence, DbConnection, Task<T>> action, CancellationToken cancellationToken)
+        where T : default =>
+        UseConnectionAsync<T?>(async connection => await action(Fence, connection), withoutDatabase: default, cancellationToken);
 
-    protected async Task<T> UseConnectionAsync<T>(
+    private async Task<T> UseConnectionAsync<T>(
         Func<DbConnection, Task<T>> action, T withoutDatabase, CancellationToken cancellationToken, bool checksGuards = false)
     {
         CallerContext.Leave();
@@ -103,9 +87,9 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
             return Defer(exception.Message, withoutDatabase);
         }
         catch (FenceException exception) when (
-            exception is { Problem: FenceProblem.NotProvisioned } and not UnfitFenceException && !fence.AddsRows)
+            exception is { Problem: FenceProblem.NotProvisioned } and not UnfitFenceException && !Fence.AddsRows)
         {
-            throw MissingFence.Of(context, fence, exception);
+            throw MissingFence.Of(context, Fence, exception);
         }
         finally
         {
@@ -135,14 +119,14 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
 
     private async Task CheckGuardsAsync(IServiceProvider scope, CancellationToken cancellationToken)
     {
-        foreach (Type type in GuardedContexts(scope, fence))
+        foreach (Type type in GuardedContexts(scope, Fence))
         {
             DbContext context = (DbContext)scope.GetRequiredService(type);
             using OpenCancellation opening = new(cancellationToken);
             await context.Database.OpenConnectionAsync(opening.Token);
             try
             {
-                await DatabaseGuards.CheckAsync(context, context.Database.GetDbConnection(), fence, cancellationToken);
+                await DatabaseGuards.CheckAsync(context, context.Database.GetDbConnection(), Fence, cancellationToken);
             }
             finally
             {
@@ -213,7 +197,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
     {
         if (Interlocked.Exchange(ref _hasLoggedDeferral, true)) return result;
         services.GetRequiredService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category)
-            .FenceCheckDeferred(fence.Scope, typeof(TContext).DisplayName(), reason);
+            .FenceCheckDeferred(Fence.Scope, typeof(TContext).DisplayName(), reason);
         return result;
     }
 }

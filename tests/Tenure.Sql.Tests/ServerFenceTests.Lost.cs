@@ -209,7 +209,7 @@ public sealed partial class PostgresFenceTests
             new NpgsqlDataSourceBuilder($"{await Database.ConnectionStringAsync()};{Settings}")
                 .UsePhysicalConnectionInitializer(opened => opened.Execute(Choose), opened => opened.ExecuteAsync(Choose)).Build();
         DataSourceFence host = new(new SqlFence(Scope), pool);
-        await ((IDatabaseFence)host).UseAsync(ProvisionInPoolAsync, default);
+        await host.UseAsync(ProvisionInPoolAsync, default);
         await using DbTransaction transaction = await other.BeginTransactionAsync(healthy, Token(1));
 
         await using (await pool.OpenConnectionAsync())

@@ -61,7 +61,7 @@ internal abstract class StartupStep
     public virtual string? FindProblem(HostedElection hosted) => null;
 
     /// <summary>Returns the fence in the database that the steps write to, as far as that is known.</summary>
-    public static IDatabaseFence? FindDatabase(HostedElection hosted) => hosted.RegisteredFences.OfType<IDatabaseFence>().FirstOrDefault();
+    public static DatabaseFence? FindDatabase(HostedElection hosted) => hosted.RegisteredFences.OfType<DatabaseFence>().FirstOrDefault();
 
     /// <summary>Reads without a lease, so that a replica with nothing to do waits for nobody.</summary>
     public abstract Task<StepState> ReadAsync(HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken);

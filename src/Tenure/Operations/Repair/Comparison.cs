@@ -74,7 +74,7 @@ internal sealed class Comparison(RepairTarget target)
         foreach (Fenced row in fenced)
         {
             if (MarkAhead(state, row.Position, row.Highest) is { } mark)
-                losses.Add(new Loss(mark, row.Position!.Value.Tick, (IDatabaseFence)row.Fence));
+                losses.Add(new Loss(mark, row.Position!.Value.Tick, (DatabaseFence)row.Fence));
         }
 
         return Loss.List(state, losses).Lost is { } lost ? new(subject.Election, lost, [.. losses]) : null;
@@ -97,7 +97,7 @@ internal sealed class Comparison(RepairTarget target)
         Fenced[] ahead = [.. fenced.Where(row => row.Position?.Tick > now)];
         long latest = ahead.Select(row => row.Position!.Value.Tick).Append(subject.State?.Cursor ?? 0).Max();
         if (latest - now <= JobVerdict.MinGrace) return null;
-        return new(subject.Election, latest, [.. ahead.Select(row => (IDatabaseFence)row.Fence)]);
+        return new(subject.Election, latest, [.. ahead.Select(row => (DatabaseFence)row.Fence)]);
     }
 
     private async Task<Difference.FenceAhead?> CompareTokensAsync(Subject subject, Fenced[] fenced, CancellationToken cancellationToken)
@@ -118,7 +118,7 @@ internal sealed class Comparison(RepairTarget target)
     private async Task<List<Fenced>> ReadAsync(IFence fence, Subject[] batch, CancellationToken cancellationToken)
     {
         if (fence is not IMultiElectionFence) return [await ReadSingleAsync(target.Name, fence, cancellationToken)];
-        List<Fenced>? rows = fence is IDatabaseFence database ? await database.UseAsync(ReadRowsAsync, cancellationToken) : null;
+        List<Fenced>? rows = fence is DatabaseFence database ? await database.UseAsync(ReadRowsAsync, cancellationToken) : null;
         HasSkippedFence |= rows is null;
         return rows ?? [];
 

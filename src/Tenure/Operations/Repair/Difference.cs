@@ -23,7 +23,7 @@ internal abstract record Difference(string Election, string Kind)
     /// <param name="Election">The job's election.</param>
     /// <param name="Tick">The latest of them.</param>
     /// <param name="Databases">Those whose position is in the future.</param>
-    public sealed record TickAhead(string Election, long Tick, IDatabaseFence[] Databases) : Difference(Election, TickAheadKind)
+    public sealed record TickAhead(string Election, long Tick, DatabaseFence[] Databases) : Difference(Election, TickAheadKind)
     {
         public override string Text => $"its last tick, {RunText.Instant(Math.Min(Tick, ScheduleFormat.MaxInstant))}, lies in the future";
     }
@@ -39,7 +39,7 @@ internal abstract record Difference(string Election, string Kind)
 }
 
 /// <summary>A position that is behind the record's mark for its database.</summary>
-internal sealed record Loss(CommitMark Mark, long Position, IDatabaseFence Database)
+internal sealed record Loss(CommitMark Mark, long Position, DatabaseFence Database)
 {
     public static ScheduleState List(ScheduleState state, IEnumerable<Loss> losses) => losses.Aggregate(
         state, (next, loss) => LostEffects.List(next, loss.Mark, loss.Position, TicksOf(state)));

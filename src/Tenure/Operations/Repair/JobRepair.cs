@@ -58,7 +58,7 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
     {
         // A replica that was connected to a copy lists ticks which this database has.
         bool hasOneDatabase = job.State is { Lost: not null, Commits: [_] };
-        IEnumerable<IDatabaseFence> databases = hasOneDatabase ? target.Fences.OfType<IDatabaseFence>() : [];
+        IEnumerable<DatabaseFence> databases = hasOneDatabase ? target.Fences.OfType<DatabaseFence>() : [];
         long[] present = [.. lost.Lost.Ticks.Intersect(await ReadCommitsAsync(databases, cancellationToken))];
         long[] ticks = [.. lost.Lost.Ticks.Except(present)];
         List<RepairStep> steps = [];
@@ -102,7 +102,7 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
     {
         List<long> commits = await ReadCommitsAsync(ahead.Databases, cancellationToken);
         await ChangeAsync(KeepEarly, cancellationToken);
-        foreach (IDatabaseFence database in ahead.Databases) await UseAsync(database, RewindPositionAsync, cancellationToken);
+        foreach (DatabaseFence database in ahead.Databases) await UseAsync(database, RewindPositionAsync, cancellationToken);
 
         // A replica whose clock is still ahead may have gone on meanwhile.
         await ChangeAsync(state => KeepEarly(state).Reset(target.Now), cancellationToken);
@@ -113,18 +113,18 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
             commits.AddRange(await position.RewindAsync(() => target.Now, keepsDone: !Repeats, cancellationToken));
     }
 
-    private async Task<List<long>> ReadCommitsAsync(IEnumerable<IDatabaseFence> databases, CancellationToken cancellationToken)
+    private async Task<List<long>> ReadCommitsAsync(IEnumerable<DatabaseFence> databases, CancellationToken cancellationToken)
     {
         List<long> commits = [];
-        foreach (IDatabaseFence database in databases) await UseAsync(database, AddAsync, cancellationToken);
+        foreach (DatabaseFence database in databases) await UseAsync(database, AddAsync, cancellationToken);
         return commits;
 
         async Task AddAsync(JobPosition position) => commits.AddRange(await position.ReadCommitsAsync(cancellationToken));
     }
 
-    private async Task CheckAsync(IEnumerable<IDatabaseFence> databases, CancellationToken cancellationToken)
+    private async Task CheckAsync(IEnumerable<DatabaseFence> databases, CancellationToken cancellationToken)
     {
-        foreach (IDatabaseFence database in databases)
+        foreach (DatabaseFence database in databases)
             await UseAsync(database, position => position.ReadAsWriterAsync(cancellationToken), cancellationToken);
         using LeaderElection? sibling = job.Election == target.Name ? null : target.Owner.OpenJob(job.Election);
         await RecordAccess.RequestAsync(sibling ?? target.Owner, cancellationToken);
@@ -133,7 +133,7 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
     private Task ChangeAsync(Func<ScheduleState, ScheduleState> change, CancellationToken cancellationToken) =>
         ChangeAsync(losses: [], change, cancellationToken);
 
-    private async Task UseAsync(IDatabaseFence database, Func<JobPosition, Task> use, CancellationToken cancellationToken)
+    private async Task UseAsync(DatabaseFence database, Func<JobPosition, Task> use, CancellationToken cancellationToken)
     {
         await database.UseAsync(UsePositionAsync, cancellationToken);
 

@@ -51,7 +51,7 @@ public sealed class TenureRepair
         elections.UnionWith(hosted.GetService<HostedJobSet>().Dispatcher.GetJobs().Select(job => job.Election).OfType<string>());
 
         // A tenant that has left may return.
-        foreach (IDatabaseFence database in target.Fences.OfType<IDatabaseFence>())
+        foreach (DatabaseFence database in target.Fences.OfType<DatabaseFence>())
         {
             FenceCatalog? catalog =
                 await database.UseAsync((fence, connection) => fence.ReadCatalogAsync(connection, cancellationToken), cancellationToken);

@@ -9,7 +9,7 @@ namespace Tenure;
 /// </summary>
 /// <remarks>The queue has at most one entry for each job of the set.</remarks>
 #pragma warning disable CA1001 // A SemaphoreSlim needs no disposal unless its wait handle is used.
-internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
+internal sealed class JobRaiser(SqlFence fence, DatabaseFence database)
 #pragma warning restore CA1001
 {
     /// <summary>The limit for batches, and again for the single raises of jobs that have no slot yet.</summary>

@@ -8,7 +8,7 @@ namespace Tenure;
 /// and the raise that would end its sessions then gets no connection. This one lacks what interceptors do, so it stores nothing.
 /// </summary>
 #pragma warning disable CA1001 // A SemaphoreSlim needs no disposal unless its wait handle is used.
-internal sealed class SpareConnection(SqlFence fence, IDatabaseFence database)
+internal sealed class SpareConnection(SqlFence fence, DatabaseFence database)
 #pragma warning restore CA1001
 {
     /// <summary>How long a call waits for the pool. It exceeds the time that a former leader's transactions have to finish.</summary>

@@ -6,7 +6,7 @@ namespace Tenure;
 public sealed partial class SqlFence
 {
     /// <summary>It opens no connection to a database that is known to have no server, because a test may share its only one.</summary>
-    internal async Task<ServerStatus?> ReadServerAsync(IDatabaseFence database, CancellationToken cancellationToken)
+    internal async Task<ServerStatus?> ReadServerAsync(DatabaseFence database, CancellationToken cancellationToken)
     {
         if (_table is { Provider.Server: null }) return null;
         ElectionRuntime runtime = ElectionRuntime.Of(time: null);

@@ -44,7 +44,7 @@ internal sealed class DumpMonitor(HostedElection hosted, DumpCheck[] checks) : I
         await Task.WhenAny(checks.Select(check => check.Needed)).WaitAsync(stopping).SuppressThrowing();
         while (!stopping.IsCancellationRequested)
         {
-            foreach (IDatabaseFence database in hosted.Fences.OfType<IDatabaseFence>())
+            foreach (DatabaseFence database in hosted.Fences.OfType<DatabaseFence>())
             {
                 await TryAsync(
                     token => database.UseAsync((fence, connection) => fence.Dumps.RunAsync(connection, Context.Log, token), token),
