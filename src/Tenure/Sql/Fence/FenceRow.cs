@@ -286,13 +286,10 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
 
     private async Task<List<long>> ListAsync(string? statement, FencingToken token, CancellationToken cancellationToken)
     {
-        List<long> sessions = [];
-        if (statement is null) return sessions;
+        if (statement is null) return [];
         await RefreshAsync(cancellationToken);
         await using DbCommand command = SessionCommand(statement, token);
-        await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
-        while (await rows.ReadAsync(cancellationToken)) sessions.Add(Convert.ToInt64(rows.GetValue(0)));
-        return sessions;
+        return await command.ReadRowsAsync(row => Convert.ToInt64(row.GetValue(0)), cancellationToken);
     }
 
     private DbCommand SessionCommand(string statement, FencingToken token) =>

@@ -38,13 +38,7 @@ public sealed partial class SqlFence
     {
         FenceRow own = Row(connection, Scope);
         await using DbCommand command = own.Command(own.Table.ListTokens);
-        await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
-        List<FencingToken> tokens = [];
-        while (await rows.ReadAsync(cancellationToken))
-        {
-            if (FencingToken.TryParse(rows.GetString(0), out FencingToken? token)) tokens.Add(token);
-        }
-
-        return tokens;
+        List<string> texts = await command.ReadRowsAsync(row => row.GetString(0), cancellationToken);
+        return [.. texts.Select(text => FencingToken.TryParse(text, out FencingToken? token) ? token : null).OfType<FencingToken>()];
     }
 }

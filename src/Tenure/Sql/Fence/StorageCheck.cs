@@ -67,11 +67,8 @@ internal sealed class StorageCheck(FenceTable table)
         try
         {
             await using DbCommand command = row.Command(table.ListDelays!);
-            await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
-            while (await rows.ReadAsync(cancellationToken))
-            {
-                if (rows.GetValue(0) is string delay) logger.DatabaseCausesWaits(row.Scope, row.Place.Database, delay);
-            }
+            List<object> delays = await command.ReadRowsAsync(found => found.GetValue(0), cancellationToken);
+            foreach (string delay in delays.OfType<string>()) logger.DatabaseCausesWaits(row.Scope, row.Place.Database, delay);
         }
         catch (DbException) when (row.Connection.State == ConnectionState.Open)
         {

@@ -49,11 +49,9 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
     /// <summary>Returns the rows of all partitions, without those of groups whose names only begin like a partition's scope.</summary>
     public async Task<List<(string Scope, long Number)>> ListAsync(CancellationToken cancellationToken)
     {
-        List<(string Key, long Number)> found = [];
         await using DbCommand command = Own.Command(_statements.List);
         command.Parameters[0].Value = PrefixOf(group);
-        await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
-        while (await rows.ReadAsync(cancellationToken)) found.Add((rows.GetString(3), rows.GetInt64(1)));
+        List<(string Key, long Number)> found = await command.ReadRowsAsync(row => (row.GetString(3), row.GetInt64(1)), cancellationToken);
         string[] others = [.. found.Where(row => row.Key.EndsWith('/')).Select(row => Uri.UnescapeDataString(row.Key))];
         return
         [
@@ -82,12 +80,9 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
     /// <summary>Returns the scopes whose former owners may still have a session that can write.</summary>
     public async Task<HashSet<string>> MarkedAsync(IEnumerable<FencingToken> tokens, CancellationToken cancellationToken)
     {
-        HashSet<string> scopes = [];
-        if (_statements.Marked is not { } statement) return scopes;
+        if (_statements.Marked is not { } statement) return [];
         await using DbCommand command = Own.BatchCommand(statement, tokens);
-        await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
-        while (await rows.ReadAsync(cancellationToken)) scopes.Add(Uri.UnescapeDataString(rows.GetString(0)));
-        return scopes;
+        return [.. await command.ReadRowsAsync(row => Uri.UnescapeDataString(row.GetString(0)), cancellationToken)];
     }
 
     private async Task CommitAsync(string statement, IEnumerable<FencingToken> tokens, CancellationToken cancellationToken)

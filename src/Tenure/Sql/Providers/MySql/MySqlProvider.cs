@@ -133,12 +133,8 @@ internal sealed class MySqlProvider : SqlProvider
         await using DbCommand command = connection.CreateCommand();
         command.CommandText = "DO 0; SHOW VARIABLES WHERE variable_name = 'autocommit' AND value = 'OFF' "
             + "OR variable_name = 'innodb_snapshot_isolation' AND value = 'ON'";
-        List<(string Name, string Value)> found = [];
-        await using (DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken))
-        {
-            while (await rows.ReadAsync(cancellationToken)) found.Add((rows.GetString(0), rows.GetString(1)));
-        }
-
+        List<(string Name, string Value)> found =
+            await command.ReadRowsAsync(row => (row.GetString(0), row.GetString(1)), cancellationToken);
         if (found is []) return null;
         command.CommandText = $"DO 0; SET {string.Join(", ", found.Select(each => $"{each.Name} = NOT @@{each.Name}"))}";
         await command.ExecuteNonQueryAsync(CancellationToken.None);
