@@ -118,24 +118,12 @@ internal sealed partial class FenceRow
 
         // The set's row shows that this table was provisioned, so a job without a row has had no leader here.
         await new FenceRow(JobSet!, table, connection).ReadAsync(cancellationToken);
-        await AddJobAsync(cancellationToken);
+        await using DbCommand add = JobCommand(table.AddJob);
+        await CommitAsync(
+            add,
+            $"This database user cannot add {Subject} to the fence of '{JobSet}'. Grant it INSERT on {table.Name}.",
+            cancellationToken);
         return await ReadAsync(cancellationToken);
-    }
-
-    private async Task AddJobAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await using DbCommand command = JobCommand(table.AddJob);
-            await CommitAsync(command, cancellationToken);
-        }
-        catch (DbException exception) when (Classify(exception) == SqlErrorKind.Denied)
-        {
-            throw new FenceException(
-                FenceProblem.Denied,
-                $"This database user cannot add {Subject} to the fence of '{JobSet}'. Grant it INSERT on {table.Name}.",
-                exception);
-        }
     }
 
     private DbCommand JobCommand(string text)

@@ -9,6 +9,8 @@ internal sealed partial class FenceRow
 
     private string WaysToCreate => ScriptAdvice.WaysForFence(table, ProvisionedName, Kind == FenceRowKind.Group);
 
+    private string MayNotInsert => $"This database user cannot add the fence of {Subject}: grant it INSERT on {table.Name}.";
+
     /// <summary>Returns null for a missing table, on a database where a failed read would abort the caller's transaction.</summary>
     public async Task<bool?> CannotRaiseAsync(CancellationToken cancellationToken)
     {
@@ -98,7 +100,7 @@ internal sealed partial class FenceRow
         }
         catch (DbException exception) when (Classify(exception) == SqlErrorKind.Denied)
         {
-            throw MayNotInsert(exception);
+            throw new FenceException(FenceProblem.Denied, MayNotInsert, exception);
         }
         finally
         {
@@ -154,14 +156,7 @@ internal sealed partial class FenceRow
         await using DbCommand command = Command(table.AddJob);
         command.Parameters[0].Value = owner;
         command.AddParameter("@membership", membership);
-        try
-        {
-            await CommitAsync(command, cancellationToken);
-        }
-        catch (DbException exception) when (Classify(exception) == SqlErrorKind.Denied)
-        {
-            throw MayNotInsert(exception);
-        }
+        await CommitAsync(command, MayNotInsert, cancellationToken);
     }
 
     /// <summary>Creates the tables if they are missing. The status is null, or has no token, if the row is missing.</summary>
@@ -199,7 +194,4 @@ internal sealed partial class FenceRow
         FenceProblem.Denied,
         $"This user may not create or read the table {table.Name} in the database '{Database}': grant it that right, "
         + $"or set TenureOptions.CreateTables = false and {WaysToCreate}.");
-
-    private FenceException MayNotInsert(DbException cause) =>
-        new(FenceProblem.Denied, $"This database user cannot add the fence of {Subject}: grant it INSERT on {table.Name}.", cause);
 }

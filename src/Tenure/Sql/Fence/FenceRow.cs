@@ -145,6 +145,19 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         return changed;
     }
 
+    /// <summary>Commits a statement, and fails with the message <paramref name="ifDenied"/> if this user lacks a right.</summary>
+    public async Task CommitAsync(DbCommand command, string ifDenied, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await CommitAsync(command, cancellationToken);
+        }
+        catch (DbException exception) when (Classify(exception) == SqlErrorKind.Denied)
+        {
+            throw new FenceException(FenceProblem.Denied, ifDenied, exception);
+        }
+    }
+
     /// <summary>Returns when the synchronous standbys have the row.</summary>
     public async Task ConfirmDurableAsync(CancellationToken cancellationToken)
     {

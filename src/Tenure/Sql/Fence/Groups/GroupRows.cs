@@ -87,17 +87,10 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
 
     private async Task CommitAsync(string statement, IEnumerable<FencingToken> tokens, CancellationToken cancellationToken)
     {
-        try
-        {
-            await using DbCommand command = Own.BatchCommand(statement, tokens);
-            await Own.CommitAsync(command, cancellationToken);
-        }
-        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.Denied)
-        {
-            throw new FenceException(
-                FenceProblem.Denied,
-                $"This database user cannot raise the fences of the partitions of '{group}'. Grant it INSERT and UPDATE on {table.Name}.",
-                exception);
-        }
+        await using DbCommand command = Own.BatchCommand(statement, tokens);
+        await Own.CommitAsync(
+            command,
+            $"This database user cannot raise the fences of the partitions of '{group}'. Grant it INSERT and UPDATE on {table.Name}.",
+            cancellationToken);
     }
 }
