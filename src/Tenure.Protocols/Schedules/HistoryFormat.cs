@@ -23,19 +23,8 @@ internal static class HistoryFormat
         [.. FirstLine, .. JsonSerializer.SerializeToUtf8Bytes(page, ScheduleJson.Default.HistoryPage)];
 
     /// <summary>Returns null if the content is damaged, or has another format.</summary>
-    public static HistoryPage? Read(ReadOnlySpan<byte> content)
-    {
-        if (!content.StartsWith(FirstLine)) return null;
-        try
-        {
-            HistoryPage? page = JsonSerializer.Deserialize(content[FirstLine.Length..], ScheduleJson.Default.HistoryPage);
-            return page is not null && IsValid(page) ? page : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    public static HistoryPage? Read(ReadOnlySpan<byte> content) =>
+        ScheduleJson.Read(content, FirstLine, ScheduleJson.Default.HistoryPage) is { } page && IsValid(page) ? page : null;
 
     /// <summary>Cuts a text to a size in JSON, between two characters.</summary>
     public static string Shorten(string text, int maxSize)

@@ -19,19 +19,8 @@ internal sealed record OutputPage(IReadOnlyList<OutputEntry> Entries)
     private static ReadOnlySpan<byte> FirstLine => "output 1\n"u8;
 
     /// <summary>Returns null if the content is damaged, or has another format.</summary>
-    public static OutputPage? Read(ReadOnlySpan<byte> content)
-    {
-        if (!content.StartsWith(FirstLine)) return null;
-        try
-        {
-            OutputPage? page = JsonSerializer.Deserialize(content[FirstLine.Length..], ScheduleJson.Default.OutputPage);
-            return page is not null && page.Entries.All(IsValid) ? page : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    public static OutputPage? Read(ReadOnlySpan<byte> content) =>
+        ScheduleJson.Read(content, FirstLine, ScheduleJson.Default.OutputPage) is { } page && page.Entries.All(IsValid) ? page : null;
 
     public byte[] Write() => [.. FirstLine, .. JsonSerializer.SerializeToUtf8Bytes(this, ScheduleJson.Default.OutputPage)];
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using System.Text.Unicode;
 
 namespace Tenure.Protocols.Schedules;
@@ -53,17 +54,9 @@ internal static class ScheduleFormat
         problem = !content.StartsWith(AnyFormat) ? "is not the record of a schedule, and was not changed; use another name for the job"
             : !content.StartsWith(ThisFormat) ? "has a format that this version does not know, and was not changed; upgrade Tenure"
             : "is damaged, and was not changed; restore it, or delete it to count the ticks from now";
-        if (!content.StartsWith(ThisFormat)) return null;
-        try
-        {
-            ScheduleState? state = JsonSerializer.Deserialize(content[ThisFormat.Length..], ScheduleJson.Default.ScheduleState);
-            if (state is not null) state = FromStored(state);
-            return state is not null && IsValid(state) ? state : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
+        ScheduleState? state = ScheduleJson.Read(content, ThisFormat, ScheduleJson.Default.ScheduleState);
+        if (state is not null) state = FromStored(state);
+        return state is not null && IsValid(state) ? state : null;
     }
 
     /// <summary>Reads the record as a store has it, with its <see cref="RecordHeader"/>. Returns null if it cannot be used.</summary>
@@ -163,4 +156,19 @@ internal static class ScheduleFormat
 [JsonSerializable(typeof(ScheduleState))]
 [JsonSerializable(typeof(HistoryPage))]
 [JsonSerializable(typeof(OutputPage))]
-internal sealed partial class ScheduleJson : JsonSerializerContext;
+internal sealed partial class ScheduleJson : JsonSerializerContext
+{
+    /// <summary>Reads the object after a record's first line. Returns null if that line is another, or the object is damaged.</summary>
+    public static T? Read<T>(ReadOnlySpan<byte> content, ReadOnlySpan<byte> firstLine, JsonTypeInfo<T> type)
+        where T : class
+    {
+        try
+        {
+            return content.StartsWith(firstLine) ? JsonSerializer.Deserialize(content[firstLine.Length..], type) : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}
