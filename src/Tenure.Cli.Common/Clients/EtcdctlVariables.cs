@@ -100,13 +100,8 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
         : Certificates.FirstOrDefault(name => Text(name) is not null);
 
     /// <summary>Reads a true or false value in Go's spellings.</summary>
-    private bool? Flag(string name) => Text(name) switch
-    {
-        null => null,
-        "1" or "t" or "T" or "true" or "True" or "TRUE" => true,
-        "0" or "f" or "F" or "false" or "False" or "FALSE" => false,
-        { } other => throw new UsageException($"{name} '{other}': it must be true or false"),
-    };
+    private bool? Flag(string name) => Text(name) is not { } value ? null
+        : CommonOptions.ParseSwitch(value) ?? throw new UsageException($"{name} '{value}': it must be true or false");
 
     /// <summary>Reads a variable. As for etcd's client, an empty value counts as not set.</summary>
     private string? Text(string name) => variable(name) is { Length: > 0 } text ? text : null;

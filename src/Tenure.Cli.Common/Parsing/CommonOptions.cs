@@ -207,6 +207,14 @@ internal static class CommonOptions
         return file;
     }
 
+    /// <summary>Reads Go's words for true and false. Returns null for any other text.</summary>
+    public static bool? ParseSwitch(string word) => word switch
+    {
+        "1" or "t" or "T" or "true" or "True" or "TRUE" => true,
+        "" or "0" or "f" or "F" or "false" or "False" or "FALSE" => false,
+        _ => null,
+    };
+
     /// <summary>Splits a text at its commas.</summary>
     public static string[]? List(string? text) => text?.Split(',', StringSplitOptions.TrimEntries);
 

@@ -1,3 +1,5 @@
+using Tenure.Cli.Parsing;
+
 namespace Tenure.Cli.Backends;
 
 /// <summary>
@@ -8,8 +10,6 @@ namespace Tenure.Cli.Backends;
 internal sealed class ConsulVariables(Func<string, string?> variable)
 {
     private const string DefaultAddress = "http://127.0.0.1:8500";
-
-    private static readonly string[] Yes = ["1", "t", "T", "true", "TRUE", "True"], No = ["0", "f", "F", "false", "FALSE", "False"];
 
     /// <summary>Returns the options that the variables describe.</summary>
     /// <param name="addresses">The agents' addresses from the command line or CONSUL_HTTP_ADDR; null if neither is set.</param>
@@ -80,9 +80,7 @@ internal sealed class ConsulVariables(Func<string, string?> variable)
     }
 
     private bool? Flag(string name) => variable(name) is not { } value ? null
-        : Yes.Contains(value) ? true
-        : No.Contains(value) ? false
-        : throw Refused(name, $"'{value}' must be true or false");
+        : CommonOptions.ParseSwitch(value) ?? throw Refused(name, $"'{value}' must be true or false");
 
     private void RefuseOtherPlace(string name)
     {

@@ -33,7 +33,7 @@ internal sealed class FeatureGates
             foreach (string gate in CommonOptions.Text(result)
                 .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
             {
-                if (gate.Split('=', StringSplitOptions.TrimEntries) is [var name, var word] && TlsOptions.ParseSwitch(word) is { } isOn)
+                if (gate.Split('=', StringSplitOptions.TrimEntries) is [var name, var word] && CommonOptions.ParseSwitch(word) is { } isOn)
                     gates[name] = isOn;
                 else result.AddError($"--feature-gates '{gate}': it must be NAME=true or NAME=false");
             }

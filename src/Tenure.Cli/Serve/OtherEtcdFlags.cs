@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Tenure.Cli.Parsing;
 
 namespace Tenure.Cli.Serve;
 
@@ -113,5 +114,5 @@ internal static class OtherEtcdFlags
 
     /// <summary>Compares values. Go accepts several words for true and false.</summary>
     private static bool IsHarmless(string value, string harmless) =>
-        value.Length == 0 || value == harmless || (bool.TryParse(harmless, out bool isOn) && TlsOptions.ParseSwitch(value) == isOn);
+        value.Length == 0 || value == harmless || (bool.TryParse(harmless, out bool isOn) && CommonOptions.ParseSwitch(value) == isOn);
 }

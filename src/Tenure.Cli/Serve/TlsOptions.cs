@@ -139,18 +139,10 @@ internal sealed class TlsOptions
         Arity = ArgumentArity.ZeroOrOne,
         CustomParser = result =>
         {
-            bool? isOn = ParseSwitch(result.Tokens is [var word] ? word.Value : "true");
+            bool? isOn = CommonOptions.ParseSwitch(result.Tokens is [var word] ? word.Value : "true");
             if (isOn is null) result.AddError($"{name} '{result.Tokens[0].Value}': it must be true or false");
             return isOn == true ? PortFlags.On : "false";
         },
-    };
-
-    /// <summary>Reads Go's words for true and false. Returns null for any other text.</summary>
-    public static bool? ParseSwitch(string word) => word switch
-    {
-        "1" or "t" or "T" or "true" or "True" or "TRUE" => true,
-        "" or "0" or "f" or "F" or "false" or "False" or "FALSE" => false,
-        _ => null,
     };
 
     private static TlsCipherSuite[] Ciphers(ArgumentResult result)
