@@ -137,15 +137,8 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     /// <summary>Whether the node stopped because the cluster has removed it.</summary>
     public bool IsRemoved => _loop.IsRemoved;
 
-    /// <summary>A switch for tests. While it is set, this member is cut off from all others.</summary>
-    public bool ArePeersCut
-    {
-        get => _network?.IsCut ?? false;
-        set
-        {
-            if (_network is not null) _network.IsCut = value;
-        }
-    }
+    /// <summary>A switch for tests. It cuts this member off from all others, or ends that.</summary>
+    public void CutPeers(bool areCut) => _network?.IsCut = areCut;
 
     /// <summary>Returns the identity in a data directory; null if the directory contains no data.</summary>
     /// <exception cref="NodeStartException">The directory cannot be used, or its data cannot be read.</exception>

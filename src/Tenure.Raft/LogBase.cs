@@ -6,12 +6,6 @@ namespace Tenure.Raft;
 /// </summary>
 internal sealed record LogBase(LogPosition Last, Configuration Configuration)
 {
-    /// <summary>
-    /// The base for a node that will join a cluster. It knows no members, so it does not campaign before it is contacted by
-    /// a leader.
-    /// </summary>
-    public static readonly LogBase Nothing = new(LogPosition.Start, Configuration.Empty);
-
     /// <summary>The base for a new cluster. All voters start with the same configuration and an empty log.</summary>
     public static LogBase Bootstrap(IEnumerable<NodeId> voters) => new(LogPosition.Start, Configuration.OfVoters(voters));
 

@@ -46,7 +46,7 @@ public sealed class LeaseTests : IAsyncLifetime
     public async Task A_leader_that_is_cut_off_has_nothing_renewed()
     {
         await using Leadership leadership = await CampaignAsync();
-        (await _nodes[0].RunningAsync()).Node.ArePeersCut = true;
+        (await _nodes[0].RunningAsync()).Node.CutPeers(areCut: true);
 
         int rises = 0;
         TimeSpan last = leadership.Remaining;
@@ -59,7 +59,7 @@ public sealed class LeaseTests : IAsyncLifetime
         });
 
         rises.ShouldBeLessThanOrEqualTo(1, "only an answer that had arrived before may count");
-        (await _nodes[0].RunningAsync()).Node.ArePeersCut = false;
+        (await _nodes[0].RunningAsync()).Node.CutPeers(areCut: false);
     }
 
     [Fact]

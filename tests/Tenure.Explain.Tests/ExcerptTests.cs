@@ -37,7 +37,7 @@ public sealed class ExcerptTests(ITestOutputHelper output)
     private static Excerpt AfterFirstElection(Excerpt logs)
     {
         Explanation whole = Explained.Logs(logs);
-        TimeSpan change = whole.Changes.Select(found => found.Time).DefaultIfEmpty(TimeSpan.MaxValue).Min();
+        TimeSpan change = whole.Changes.Select(found => found.LeadershipPeriod.EndTime).DefaultIfEmpty(TimeSpan.MaxValue).Min();
         ILookup<string, long> lines = Chronicle.Of(whole.Logs).Events
             .Where(found => found.Kind is EventKind.Led or EventKind.Seen && found.Time < change)
             .ToLookup(found => found.Line.File, found => found.Line.Number);

@@ -21,7 +21,7 @@ public sealed class FragmentTests
     [InlineData(Renewal + "time=\"2021-03-04T08:41:18+02:00\" level=fatal msg=\"leaderelection lost\"", 6)]
     [InlineData("time=\"2021-03-04T08:41:16Z\" level=info msg=\"serving\"\n" + Renewal, 8)]
     public void Lines_without_a_year_or_a_zone_get_those_of_their_neighbours(string log, int hour) =>
-        (DateTime.UnixEpoch + Explained.Log(log).Changes.ShouldHaveSingleItem().Time)
+        (DateTime.UnixEpoch + Explained.Log(log).Changes.ShouldHaveSingleItem().LeadershipPeriod.EndTime)
             .ShouldBe(new DateTime(2021, 3, 4, hour, 41, 17, 500, DateTimeKind.Utc));
 
     [Fact]
@@ -63,7 +63,8 @@ public sealed class FragmentTests
 
     [Fact]
     public void Long_names_before_the_time_do_not_hide_it() =>
-        Explained.Log($"{new string('p', 63)} {new string('c', 40)} {Renewal}").Changes.ShouldHaveSingleItem().Time.Minutes.ShouldBe(41);
+        Explained.Log($"{new string('p', 63)} {new string('c', 40)} {Renewal}").Changes.ShouldHaveSingleItem()
+            .LeadershipPeriod.EndTime.Minutes.ShouldBe(41);
 
     [Theory]
     [InlineData("ops/unauthorized-scans: context deadline exceeded", "timed-out")]

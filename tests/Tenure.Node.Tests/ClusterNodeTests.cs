@@ -91,12 +91,12 @@ public sealed class ClusterNodeTests : IAsyncLifetime
         await _nodes[0].ProposeAsync(Put("a", "1"), Deadline);
         ClusterNode leader = await LeaderAsync();
 
-        leader.ArePeersCut = true;
+        leader.CutPeers(areCut: true);
         Task<CommandResult> cutOff = leader.ProposeAsync(Put("a", "cut off"), Deadline).AsTask();
         ClusterNode other = _nodes.First(node => node != leader);
         await other.ProposeAsync(Put("a", "2"), Deadline);
         cutOff.IsCompleted.ShouldBeFalse();
-        leader.ArePeersCut = false;
+        leader.CutPeers(areCut: false);
 
         // The proposal was never lost, only late: it comes after the other one.
         (await cutOff).Revision.ShouldBe(new Revision(4));

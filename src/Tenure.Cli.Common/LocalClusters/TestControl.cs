@@ -19,7 +19,7 @@ internal static class TestControl
     private static void Obey(ClusterNode node, string line)
     {
         if (line is not (Cut or Heal)) return;
-        node.ArePeersCut = line == Cut;
+        node.CutPeers(line == Cut);
         Console.Out.WriteLine(line);
     }
 }

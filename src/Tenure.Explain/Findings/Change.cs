@@ -9,9 +9,6 @@ namespace Tenure.Explain.Findings;
 /// <param name="Timeout">How long a leader may be silent before it is replaced; null if no line shows it.</param>
 internal sealed record Change(LeadershipPeriod LeadershipPeriod, Verdict Verdict, TimeSpan? Gap, TimeSpan? Timeout = null)
 {
-    /// <summary>When the logs first show the end. The successor may have begun much later.</summary>
-    public TimeSpan Time => LeadershipPeriod.EndTime;
-
     /// <summary>How long the former leader still acted as one after the next had begun.</summary>
     public TimeSpan? Overlap => LeadershipPeriod.LastAct is { } act && LeadershipPeriod.Next is { } next && !TokenClock.Made(next.From)
         ? act.Until - next.From

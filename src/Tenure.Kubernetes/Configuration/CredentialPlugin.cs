@@ -16,8 +16,6 @@ internal sealed class CredentialPlugin(PluginCommand command)
     private DateTimeOffset _end;
     private Task<Credentials>? _pending;
 
-    public PluginCommand Command => command;
-
     /// <exception cref="ConfigurationException">The plugin has no credentials at the moment.</exception>
     public Task<Credentials> GetAsync(CancellationToken cancellationToken)
     {

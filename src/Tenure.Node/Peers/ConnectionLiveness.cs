@@ -27,9 +27,6 @@ internal sealed class ConnectionLiveness(TimeSpan electionTimeout)
     private int _recentReplacements;
     private bool _isHinted;
 
-    /// <summary>The silence after which a connection is replaced, unless its predecessors were replaced too.</summary>
-    public TimeSpan Timeout => _timeoutTicks * Interval;
-
     /// <summary>How long nothing has been received.</summary>
     public TimeSpan Silence => _silentTicks * Interval;
 

@@ -12,7 +12,7 @@ public sealed class SentSnapshotTests
     public void A_leader_that_steps_down_counts_a_failure_only_for_the_snapshot_that_has_not_arrived()
     {
         (NodeId fast, NodeId slow) = (new(2), new(3));
-        LogBase snapshot = LogBase.Nothing;
+        LogBase snapshot = new(LogPosition.Start, Configuration.Empty);
         MonotonicTime start = new(0);
         Outbox outbox = new();
         SnapshotSending sending = new(outbox, timeout: TimeSpan.FromSeconds(10));

@@ -23,7 +23,9 @@ internal sealed class Cluster
         _seed = seed;
         NodeId[] ids = [.. Enumerable.Range(1, size + spares).Select(id => new NodeId((ulong)id))];
         var first = LogBase.Bootstrap(ids[..size]);
-        Members = [.. ids.Select((id, i) => new Member(configure(new RaftOptions { Id = id }), i < size ? first : LogBase.Nothing))];
+        // A spare knows no members, so it does not campaign before a leader contacts it.
+        LogBase joining = new(LogPosition.Start, Configuration.Empty);
+        Members = [.. ids.Select((id, i) => new Member(configure(new RaftOptions { Id = id }), i < size ? first : joining))];
         foreach (Member member in Members) Start(member);
     }
 

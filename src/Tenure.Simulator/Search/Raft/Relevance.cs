@@ -30,8 +30,8 @@ internal sealed class Relevance(SnapshotTable snapshots, RaftBounds bounds)
         VoteResponse or AppendAccepted or AppendRejected when bounds.KeepsLateResponses => true,
         VoteResponse => AwaitsVotes(receiver, message.Term),
         AppendAccepted or AppendRejected => AwaitsAcknowledgements(receiver, message.Term),
-        VoteRequest or AppendRequest when message.Term < receiver.Saved.Term => MayLearn(sender, receiver),
-        VoteRequest when HasVotedForAnother(receiver, message) => MayLearn(sender, receiver),
+        VoteRequest or AppendRequest when message.Term < receiver.Saved.Term => MayLearn(sender),
+        VoteRequest when HasVotedForAnother(receiver, message) => MayLearn(sender),
         _ => true,
     };
 
@@ -65,7 +65,7 @@ internal sealed class Relevance(SnapshotTable snapshots, RaftBounds bounds)
     /// Whether a response that only contains a higher term can still teach it to the receiver, or matter to a leader or
     /// candidate of that term.
     /// </summary>
-    private bool MayLearn(MemberSnapshot requester, MemberSnapshot responder) =>
+    private bool MayLearn(MemberSnapshot requester) =>
         requester.Saved.Term.Value < (ulong)bounds.Terms || requester.Node.Role is Role.Candidate or Role.Leader;
 
     private readonly record struct VoteState(Term Saved, Term Term, Role Role, NodeId Vote);

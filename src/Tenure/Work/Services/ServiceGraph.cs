@@ -35,9 +35,6 @@ internal sealed class ServiceGraph(IEnumerable<ServiceDescriptor> descriptors, I
     public ServiceNode Find(Type type, object? key) =>
         _nodes.GetOrAdd((type, key), static (service, graph) => graph.Create(service.Type, service.Key), this);
 
-    /// <summary>Describes a class that need not be registered.</summary>
-    public ServiceNode Describe(Type type) => new(type, key: null, Plan) { Implementation = type };
-
     /// <summary>Returns the service that a parameter requests, whether or not it is registered.</summary>
     public ServiceNode Find(ParameterInfo parameter, object? ownerKey)
     {
