@@ -1,3 +1,5 @@
+using Tenure.Explain.Findings;
+
 namespace Tenure.Explain.Code.Text;
 
 /// <summary>A file of code: its lexemes, and how its brackets and statements fit together.</summary>
@@ -57,15 +59,9 @@ internal sealed class SourceFile
 
     public string Quote(int line)
     {
-        int low = 0, high = Count;
-        while (low < high)
-        {
-            int middle = (low + high) / 2;
-            (low, high) = _lexemes[middle].Line < line ? (middle + 1, high) : (low, middle);
-        }
-
-        if (low == Count) return "";
-        int start = _text.LastIndexOf('\n', Math.Max(0, _lexemes[low].Start - 1)) + 1;
+        int first = Sorted.FirstWhere(_lexemes, lexeme => lexeme.Line >= line);
+        if (first == Count) return "";
+        int start = _text.LastIndexOf('\n', Math.Max(0, _lexemes[first].Start - 1)) + 1;
         int end = _text.IndexOf('\n', start);
         string quote = _text[start..(end < 0 ? _text.Length : end)].Trim();
         return quote.Length > LongestQuote ? $"{quote[..LongestQuote]}..." : quote;
