@@ -155,6 +155,8 @@ internal static class Requests
     private static Process Start(string database, string mode, string contexts) => Process.Start(
         new ProcessStartInfo("dotnet", [typeof(Requests).Assembly.Location, "requests-service", database, mode, contexts])
         {
+            // A host watches all folders below this one.
+            WorkingDirectory = AppContext.BaseDirectory,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         })!;
