@@ -46,6 +46,33 @@ public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase 
         (await sqlite.ReadAsync()).ShouldBe(["seed", "first"]);
     }
 
+    [Fact]
+    public async Task A_context_claims_its_tick_in_one_database_after_another()
+    {
+        SqliteDatabase other = new();
+        try
+        {
+            await sqlite.ResetAsync();
+            await other.ResetAsync();
+            await using Shop ofOther = other.Open();
+            IHost host = Build(options => sqlite.Configure(options), TimeProvider.System, attempts: 1, async (shop, tick) =>
+            {
+                await shop.ClaimAndCommitAsync(tick, () => shop.AddOrderAsync("first"));
+                shop.Database.SetConnectionString(ofOther.Database.GetConnectionString());
+                await shop.ClaimAndCommitAsync(tick, () => shop.AddOrderAsync("second"));
+            });
+
+            (await RunAsync(host, attempt: 1)).Error.ShouldBeNull();
+
+            (await sqlite.ReadAsync()).ShouldBe(["seed", "first"]);
+            (await other.ReadAsync()).ShouldBe(["seed", "second"]);
+        }
+        finally
+        {
+            await other.DisposeAsync();
+        }
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -18,8 +18,6 @@ internal sealed class ContextClaim(DbContext owner, string tickId, Guid transact
     /// <summary>It is false if the driver's transaction commits unseen.</summary>
     public bool LacksCommit => stored.Row.OwnsTransaction && !stored.IsCompleted;
 
-    private string TickId => tickId;
-
     public static async Task<bool> ClaimAsync(DbContext context, Tick tick, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
@@ -88,10 +86,13 @@ internal sealed class ContextClaim(DbContext owner, string tickId, Guid transact
 
     private static InvalidOperationException? FindRefusal(DbContext context, ContextState state, Tick tick)
     {
-        if (state.Claim?.TickId == tick.Id) return state.Claim.HasFailed();
+        if (state.Claim?.IsUnfinished(tick) == true) return state.Claim.HasFailed();
         string name = context.GetType().DisplayName();
         return context.ChangeTracker.HasChanges()
             ? new($"{name} has unsaved changes, which would be saved again if the tick {tick} were done. Call {Method} first.")
             : null;
     }
+
+    /// <summary>A context that has committed the tick may go on to claim it in another tenant's database.</summary>
+    private bool IsUnfinished(Tick tick) => tick.Id == tickId && !stored.IsCommitted;
 }

@@ -10,7 +10,7 @@ public sealed class GeneratedApplicationTests(ITestOutputHelper output)
     private const int MaxPrinted = 10;
 
     /// <summary>Seeds that have shown a bug. A change of the grammar gives them other programs.</summary>
-    private static readonly int[] Regressions = [330, 478, 727, 1045, 1641, 10356, 20901, 28852, 28921, 51778, 53514, 64618, 67365];
+    private static readonly int[] Regressions = [330, 478, 727, 1045, 1641, 10356, 20901, 28852, 28921, 51778, 53514, 64618, 67365, 142930];
 
     [SkippableTheory]
     [Trait("Category", "Liveness")]

@@ -59,6 +59,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
 
     public bool IsCompleted { get; private set; }
 
+    public bool IsCommitted => _found.IsCommitted;
+
     /// <summary>Returns null if the tick is done. Nothing of the caller's is in the transaction yet, so it can begin again.</summary>
     public async Task<DbTransaction?> BeginAsync(IsolationLevel level, CancellationToken cancellationToken)
     {
@@ -147,7 +149,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
 
     public void OnCommitted()
     {
-        attempt?.OnPosition(_found with { IsCommitted = true });
+        _found = _found with { IsCommitted = true };
+        attempt?.OnPosition(_found);
         Expected?.Confirm();
     }
 
