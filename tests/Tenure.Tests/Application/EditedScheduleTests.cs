@@ -17,6 +17,8 @@ public sealed class EditedScheduleTests : IAsyncLifetime
 
     private ScheduledJob Report => _shop.Jobs.GetJob("report");
 
+    private TrackedJob Tracked => _shop.Services.GetRequiredKeyedService<HostedJobSet>("shop").Dispatcher.Find("report")!;
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => _shop.DisposeAsync().AsTask();
@@ -126,31 +128,47 @@ public sealed class EditedScheduleTests : IAsyncLifetime
         await _shop.StartAsync(tenure => tenure
             .UseSchedule<Shop>("report", (_, _) => Task.FromResult(read()))
             .AddJob<Shop>("report", "0 1 * * *", Shop.RecordAsync));
-        await _shop.AdvanceAsync(hours: 0);
+        await WaitUntilInRecordAsync();
         read = () => isRejected ? new("") : throw new IOException();
         await Should.ThrowAsync<Exception>(() => Report.RefreshAsync());
 
         _saved = new("30 1 * * *");
         await onInformed.RefreshAsync();
-        await Eventually.IsTrueAsync("it is stored", async token =>
-        {
-            // A write that has met the other replica's is repeated by this clock.
-            _shop.Clock.Advance(TimeSpan.FromMilliseconds(250));
-            return (await Report.GetStatusAsync(token))!.Expression == "30 1 * * *";
-        });
+        await Eventually.IsTrueAsync("it is stored", async token => (await Report.GetStatusAsync(token))!.Expression == "30 1 * * *");
         await informed.StopAsync();
         _shop.Clock.Advance(TimeSpan.FromMinutes(60));
-        JobDispatcher set = _shop.Services.GetRequiredKeyedService<HostedJobSet>("shop").Dispatcher;
         await Eventually.IsTrueAsync("it follows", async token =>
         {
             // It follows at the first read after it has seen the record, and this clock brings no further read.
             await Should.ThrowAsync<Exception>(() => Report.RefreshAsync(token));
-            return set.Find("report")!.Definition.Options.Expression == "30 1 * * *";
+            return Tracked.Definition.Options.Expression == "30 1 * * *";
         });
         _shop.Clock.Advance(TimeSpan.FromMinutes(30));
 
         await Eventually.IsTrueAsync("the job has run", () => _shop.Ticks.Any());
         _shop.Ticks.ShouldBe(["report 01:30"]);
+    }
+
+    [Fact]
+    public async Task A_rejection_does_not_undo_a_change_that_the_replica_has_missed()
+    {
+        await StartReportAsync();
+        await _shop.AdvanceAsync(hours: 0);
+        ScheduledJob onInformed = Report;
+        Schedule invalid = new("at one");
+        await _shop.StartAsync(tenure => tenure
+            .UseSchedule<Shop>("report", (_, _) => Task.FromResult<Schedule?>(invalid))
+            .AddJob<Shop>("report", "0 1 * * *", Shop.RecordAsync));
+        await WaitUntilInRecordAsync();
+        _saved = new("30 1 * * *");
+        await onInformed.RefreshAsync();
+        await Eventually.IsTrueAsync("it is stored", async token => (await Report.GetStatusAsync(token))!.Expression == "30 1 * * *");
+
+        invalid = new("at two");
+        await Should.ThrowAsync<FormatException>(() => Report.RefreshAsync());
+
+        await WaitUntilInRecordAsync();
+        (await Report.GetStatusAsync())!.Expression.ShouldBe("30 1 * * *");
     }
 
     [Fact]
@@ -291,6 +309,10 @@ public sealed class EditedScheduleTests : IAsyncLifetime
     }
 
     private Task<Schedule?> ReadAsync(Shop shop, CancellationToken token) => _isDown ? throw new IOException() : Task.FromResult(_saved);
+
+    /// <summary>Until then, the last replica's schedule is new, and would replace the one that another replica stores.</summary>
+    private Task WaitUntilInRecordAsync() =>
+        Eventually.IsTrueAsync("it has found its schedule in the record", () => Tracked.Rules is { IsNew: false });
 
     private Task<IHost> StartReportAsync() =>
         _shop.StartAsync(tenure => tenure.UseSchedule<Shop>("report", ReadAsync).AddJob<Shop>("report", "0 1 * * *", Shop.RecordAsync));

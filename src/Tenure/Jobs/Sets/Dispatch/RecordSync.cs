@@ -165,7 +165,11 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     private void CreateRules()
     {
         SchedulePlan? plan = _definition.PlanIn(Set.Name, Candidate.Name) is { } own ? own with { Since = Given } : null;
-        Known = Known with { Rules = plan is null ? null : new(plan, Set.Options.CandidateId, HasSource), RulesFor = _definition };
+        OnDemandRules? rules = plan is null ? null : new(plan, Set.Options.CandidateId, HasSource);
+
+        // A replica in doubt only repeats what the record has had. As a new schedule, that would undo another replica's later change.
+        if (Known.State is { } last && _definition.IsInDoubt?.Invoke() == true) rules = rules?.After(last, dispatcher.Now);
+        Known = Known with { Rules = rules, RulesFor = _definition };
         if (plan is not null) dispatcher.Catalog.SetListed(Candidate.Name, isListed: true);
     }
 
