@@ -5,6 +5,8 @@ using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
 using Yarp.ReverseProxy.Forwarder;
 using Yarp.ReverseProxy.Transforms;
@@ -26,13 +28,15 @@ internal sealed class Forwarder : IDisposable
     private readonly OutgoingLinks _links;
     private readonly HttpTransformer _transformer;
 
-    public Forwarder(RoutingContext routing, IHttpForwarder forwarder, ITransformBuilder transforms, ReplicaKey key)
+    public Forwarder(
+        RoutingContext routing, IHttpForwarder forwarder, ITransformBuilder transforms, ReplicaKey key,
+        IOptions<KestrelServerOptions> kestrel)
     {
         _routing = routing;
         _forwarder = forwarder;
-        _client = new HttpMessageInvoker(CreateHandler(routing.Options));
+        _client = new HttpMessageInvoker(CreateHandler(routing.Options, kestrel.Value));
         Introducer? introducer = routing.IsGateway ? null : new(routing.Election, key, routing.Failures);
-        _links = new OutgoingLinks(CreateHandler(routing.Options), introducer, routing.Failures);
+        _links = new OutgoingLinks(CreateHandler(routing.Options, kestrel.Value), introducer, routing.Failures);
         // A receiver that restores no request must still see the client's host: its host filter and its URLs depend on it.
         _transformer = transforms.Create(context => context
             .AddOriginalHost(true)
@@ -105,7 +109,8 @@ internal sealed class Forwarder : IDisposable
         _client.Dispose();
     }
 
-    private static SocketsHttpHandler CreateHandler(LeaderEndpointOptions options)
+    /// <summary>The handler reverses what Kestrel does with each header and trailer, so their bytes pass unchanged.</summary>
+    private static SocketsHttpHandler CreateHandler(LeaderEndpointOptions options, KestrelServerOptions kestrel)
     {
         SocketsHttpHandler handler = new()
         {
@@ -119,13 +124,17 @@ internal sealed class Forwarder : IDisposable
         };
         options.ConfigureHandler?.Invoke(handler);
 
+        HeaderEncodingSelector<HttpRequestMessage>? ofResponses = handler.ResponseHeaderEncodingSelector;
+        handler.ResponseHeaderEncodingSelector = (name, request) =>
+            ofResponses?.Invoke(name, request) ?? kestrel.ResponseHeaderEncodingSelector(name);
+
         // The handler cannot send a header without asking for its encoding, and asks only when it has a connection.
         HeaderEncodingSelector<HttpRequestMessage>? configured = handler.RequestHeaderEncodingSelector;
         handler.RequestHeaderEncodingSelector = (name, request) =>
         {
             if (request.Options.TryGetValue(ForwardAttempt.Key, out ForwardAttempt? attempt)) attempt.Connected();
-            // Kestrel accepts UTF-8, but the handler would send only ASCII.
-            return configured?.Invoke(name, request) ?? Encoding.UTF8;
+            // By default Kestrel accepts UTF-8, but the handler would send only ASCII.
+            return configured?.Invoke(name, request) ?? kestrel.RequestHeaderEncodingSelector(name) ?? Encoding.UTF8;
         };
         return handler;
     }

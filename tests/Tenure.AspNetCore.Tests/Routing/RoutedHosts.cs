@@ -100,6 +100,7 @@ public abstract class RoutedHosts : IAsyncLifetime
         {
             kestrel.ConfigureHttpsDefaults(https => https.ServerCertificate = Certificate.Value);
             kestrel.ConfigureEndpointDefaults(port => port.Protocols = setup.Protocols);
+            setup.ConfigureKestrel?.Invoke(kestrel);
         });
         AddElection(builder.Services.AddRouting().AddRequestDecompression(), setup, new Uri(new Uri(url), setup.Address));
         RequestStall.AddTo(builder.Services);
@@ -170,7 +171,7 @@ public abstract class RoutedHosts : IAsyncLifetime
 
         void Configure(LeaderEndpointOptions options)
         {
-            options.Timeout = setup.Timeout;
+            if (setup.Timeout is { } timeout) options.Timeout = timeout;
             options.IdleTimeout = setup.IdleTimeout;
             options.RequestDrainTimeout = setup.RequestDrainTimeout;
             options.Redirect = setup.Redirect;
@@ -185,7 +186,7 @@ public abstract class RoutedHosts : IAsyncLifetime
         options.NamesInterval = TimeSpan.FromHours(1);
     }
 
-    private static SocketsHttpHandler Trust(SocketsHttpHandler handler)
+    protected static SocketsHttpHandler Trust(SocketsHttpHandler handler)
     {
         handler.SslOptions.RemoteCertificateValidationCallback = (_, presented, _, _) =>
             Certificate.Value.Equals(presented);
@@ -213,7 +214,8 @@ public abstract class RoutedHosts : IAsyncLifetime
 
         public Func<CancellationToken, Task> Work { get; init; } = lost => new TaskCompletionSource().Task.WaitAsync(lost);
 
-        public TimeSpan Timeout { get; init; } = Eventually.Deadline;
+        /// <summary>Null for the default of the product.</summary>
+        public TimeSpan? Timeout { get; init; } = Eventually.Deadline;
 
         public TimeSpan? IdleTimeout { get; init; }
 
@@ -233,6 +235,8 @@ public abstract class RoutedHosts : IAsyncLifetime
         public bool? ForwardPathBase { get; init; }
 
         public Action<SocketsHttpHandler>? ConfigureHandler { get; init; }
+
+        public Action<KestrelServerOptions>? ConfigureKestrel { get; init; }
 
         public Action<WebApplication>? Use { get; init; }
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 
@@ -112,20 +111,6 @@ public sealed class UnservedRequestTests : RoutedHosts
             if (Served == 1) request.HttpContext.Abort();
             return "";
         }
-    }
-
-    [Fact]
-    public async Task A_header_that_is_not_ASCII_is_forwarded()
-    {
-        await StartOwnerAsync(new("owner") { Respond = request => $"{request.Headers["Tenant"]}" });
-        WebApplication gateway = await StartAsync(new("gateway"));
-        using HttpClient client =
-            new(new SocketsHttpHandler { RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8 });
-        client.DefaultRequestHeaders.Add("Tenant", "müller");
-
-        using HttpResponseMessage response = await client.PostAsync(new Uri(gateway.Address(), "acme"), null);
-
-        (await response.Content.ReadAsStringAsync()).ShouldBe("müller");
     }
 
     private async Task<WebApplication> StartGatewayAsync(Action<SocketsHttpHandler>? configure = null)
