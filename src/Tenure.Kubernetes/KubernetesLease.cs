@@ -32,8 +32,23 @@ internal sealed class KubernetesLease(Candidate candidate, Leases leases, Renewa
     public Task LiftTokensAsync(long token, long above, CancellationToken cancellationToken) =>
         leases.ReplaceAsync(_held!.WithToken(above).Freed(runtime.Time.GetUtcNow()), cancellationToken);
 
-    public Task<bool> RenewAsync(CancellationToken cancellationToken) =>
-        ChangeAsync(leases.ForRenewal, _held, lease => lease.Renewed(candidate, stamps.Next()), cancellationToken);
+    /// <summary>
+    /// On a slow server, renewals overlap and refuse each other's writes. One that was stamped after this one began extends the lease
+    /// at least as far, so it counts for both.
+    /// </summary>
+    public Task<bool> RenewAsync(CancellationToken cancellationToken)
+    {
+        DateTimeOffset? began = null;
+        return ChangeAsync(leases.ForRenewal, _held, Renew, cancellationToken);
+
+        LeaseObject? Renew(LeaseObject lease)
+        {
+            if (lease.RenewTime > began && lease.RenewTime <= stamps.Last) return null;
+            RenewalStamp stamp = stamps.Next();
+            began ??= stamp.Time;
+            return lease.Renewed(candidate, stamp);
+        }
+    }
 
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
@@ -43,13 +58,15 @@ internal sealed class KubernetesLease(Candidate candidate, Leases leases, Renewa
     }
 
     /// <summary>Returns false if this campaign does not hold the Lease.</summary>
+    /// <param name="change">Returns null if the Lease needs no change.</param>
     private async Task<bool> ChangeAsync(
-        Leases requests, LeaseObject? lease, Func<LeaseObject, LeaseObject> change, CancellationToken cancellationToken)
+        Leases requests, LeaseObject? lease, Func<LeaseObject, LeaseObject?> change, CancellationToken cancellationToken)
     {
         for (int attempt = 0; lease?.IsHeldBy(candidate) == true; attempt++)
         {
+            if (change(lease) is not { } wanted) return true;
             if (attempt == Attempts) throw requests.KeepsChanging(Attempts);
-            if (await requests.ReplaceAsync(change(lease), cancellationToken) is { } changed)
+            if (await requests.ReplaceAsync(wanted, cancellationToken) is { } changed)
             {
                 _held = changed;
                 return true;

@@ -48,6 +48,10 @@ internal sealed class LeaseObject
 
     public LeaseRecord Record { get; }
 
+    /// <summary>Null if it cannot be read. Only its holder may compare it with a clock.</summary>
+    public DateTimeOffset? RenewTime => DateTimeOffset.TryParseExact(
+        Record.RenewTime, MicroTime, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) ? time : null;
+
     public string? ResourceVersion => Text(Metadata, "resourceVersion");
 
     /// <summary>The token as it is written in the annotation; null if there is none yet.</summary>

@@ -13,6 +13,15 @@ internal sealed class RenewalStamps(TimeProvider time)
     private DateTimeOffset _last = DateTimeOffset.MinValue;
     private long _lastAt;
 
+    /// <summary>No renewal of this candidate has a later time.</summary>
+    public DateTimeOffset Last
+    {
+        get
+        {
+            lock (_gate) return _last;
+        }
+    }
+
     /// <summary>
     /// Returns the time for the next renewal. A renewal whose response was lost counts too, because others may have seen
     /// it.

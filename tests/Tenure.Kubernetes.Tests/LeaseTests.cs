@@ -205,6 +205,41 @@ public sealed class LeaseTests(SharedApiServer shared) : ElectionTestBase, IClas
         (await backend.GetLeaderAsync(CancellationToken.None)).ShouldBe(new LeaderInfo("client-go", 0));
     }
 
+    /// <summary>The stand-in is so slow that another renewal overtakes each write of the first.</summary>
+    [Fact]
+    public async Task Renewals_that_overlap_on_a_slow_server_count_for_each_other()
+    {
+        await using StandInApiServer server = new();
+        await server.ServeAsync();
+        IElectionSession session = (await BackendAsync(server)).OpenSession();
+        await AcquireAsync(session);
+        bool isOvertaking = false;
+        server.Intercept = async context =>
+        {
+            if (context.Request.Method != "PUT" || Interlocked.Exchange(ref isOvertaking, true)) return false;
+            await session.RenewAsync(CancellationToken.None);
+            Volatile.Write(ref isOvertaking, false);
+            return false;
+        };
+
+        (await session.RenewAsync(CancellationToken.None)).ShouldBe(Lease);
+    }
+
+    [SkippableTheory]
+    [InlineData("2000-01-01T00:00:00.000000Z")]
+    [InlineData("2200-01-01T00:00:00.000000Z")]
+    public async Task A_write_from_before_a_renewal_does_not_count_for_it(string time)
+    {
+        ApiServer server = await shared.Server;
+        IElectionSession session = (await BackendAsync()).OpenSession();
+        await AcquireAsync(session);
+        await server.PatchAsync(Election, $$"""{ "spec": { "renewTime": "{{time}}" } }""");
+
+        (await session.RenewAsync(CancellationToken.None)).ShouldBe(Lease);
+
+        Text(await SpecAsync(server), "renewTime").ShouldNotBe(time);
+    }
+
     private static string? Text(JsonObject spec, string name) => (string?)spec[name];
 
     private static async Task<long> AcquireAsync(IElectionSession session)
@@ -216,9 +251,9 @@ public sealed class LeaseTests(SharedApiServer shared) : ElectionTestBase, IClas
     private async Task<JsonObject> SpecAsync(ApiServer server) => (JsonObject)(await server.ReadAsync(Election))!["spec"]!;
 
     /// <summary>The backend as the container makes it.</summary>
-    private async Task<IElectionBackend> BackendAsync()
+    private async Task<IElectionBackend> BackendAsync(ApiServer? server = null)
     {
-        ApiServer server = await shared.Server;
+        server ??= await shared.Server;
         ServiceCollection services = new();
         services.AddLeaderElection(Election, options => (options.CandidateId, options.LeaseDuration) = ("a", Lease))
             .UseKubernetes(kubernetes => (kubernetes.KubeConfig, kubernetes.AttemptTimeout) = (server.KubeConfig, LongAttemptTimeout));
