@@ -12,6 +12,9 @@ internal static class ExitCode
     /// <summary>Another candidate leads, so <c>tenure run --no-wait</c> has skipped the command.</summary>
     public const int Skipped = 5;
 
+    /// <summary>The backend has responded to <c>tenure leader</c>, and nobody leads.</summary>
+    public const int NoLeader = 6;
+
     /// <summary>The exit code that a shell reports for a process that a signal ended.</summary>
     public static int EndedBy(int signal) => 128 + signal;
 

@@ -11,7 +11,7 @@ namespace Tenure.Cli.Leader;
 internal static class LeaderCommand
 {
     public static Command Create() => ElectionPlace.CreateCommand(
-        "leader", "Show the leader of an election. The exit code is 1 if nobody leads.", RunAsync);
+        "leader", "Show the leader of an election. The exit code is 6 if nobody leads.", RunAsync);
 
     /// <summary>
     /// Describes the leader. If there is none, the text names the place, because an election of the same name may have
@@ -41,14 +41,14 @@ internal static class LeaderCommand
             values["members"] = members;
             string count = members == 1 ? "1 member" : $"{members} members";
             Report.Line(json, $"'{name}' runs as a group of {count}; `tenure partitions {name}` shows the owners", values);
-            return ExitCode.Failed;
+            return ExitCode.NoLeader;
         }
 
         // The claim of a group can outlast its last member.
         if (leader is not null && NameClaim.IsGroup(leader)) leader = null;
         string? vacancy = leader is null && !json ? await ScheduleCommand.ExplainVacancyAsync(election, cancellationToken) : null;
         Report.Line(json, vacancy ?? Describe(name, leader, service.Place(parsed)), Values(name, leader));
-        return leader is null ? ExitCode.Failed : ExitCode.Done;
+        return leader is null ? ExitCode.NoLeader : ExitCode.Done;
     }
 
     public static async Task<LeaderInfo?> GetLeaderAsync(

@@ -119,7 +119,7 @@ public sealed class ResignTests : IDisposable
 
         CommandOutput leader = await RunAsync("leader", "orders"), resign = await RunAsync("resign", "orders", "--force");
 
-        (leader.ExitCode, resign.ExitCode).ShouldBe((1, 1));
+        (leader.ExitCode, resign.ExitCode).ShouldBe((6, 1));
         (await _orders.Election.GetLeaderAsync()).ShouldNotBeNull();
     }
 
