@@ -9,13 +9,16 @@ internal sealed class ConsulLeaseStore(ElectionContext context, ConsulClient cli
 
     private readonly ConsulSessions _sessions = new(
         $"{ElectionKey.NameOf(consul.KeyPrefix, context.Name)}: {context.Options.CandidateId}",
-        context.Options.LeaseDuration,
-        consul.LockDelay,
+        consul.TermsOf(context.Options.LeaseDuration),
         client);
 
     public bool ExpiresLeases => true;
 
     public bool ExtendsLeases => false;
+
+    /// <summary>Consul does not report the end of a lock-delay, so a standby finds it only with its next attempt.</summary>
+    public TimeSpan TakeoverDelay =>
+        consul.TermsOf(context.Options.LeaseDuration).Takeover + Backoff.DefaultMaxPause - context.Options.LeaseDuration;
 
     /// <param name="consul">Valid options.</param>
     /// <param name="shared">Connections that other elections use too; null for connections of its own.</param>

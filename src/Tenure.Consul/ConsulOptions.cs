@@ -6,9 +6,19 @@ namespace Tenure;
 /// <summary>The Consul agents, the properties of the sessions, and the client's timeouts.</summary>
 public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<ConsulOptions>
 {
+    private static readonly TimeSpan UsualLockDelay = TimeSpan.FromSeconds(15);
+
     private static readonly TimeSpan LongestLockDelay = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan LongestSession = TimeSpan.FromDays(1);
+
+    /// <summary>
+    /// With the default <c>raft_multiplier</c>, the servers notice the loss of their leader within 15 seconds, and elect another
+    /// within 10 more. They confirm no renewal in that time, and the last one may be a few seconds older.
+    /// </summary>
+    private static readonly TimeSpan FailoverLease = TimeSpan.FromSeconds(30);
+
+    private TimeSpan? _lockDelay;
 
     /// <summary>
     /// The addresses of the agents, such as <c>http://127.0.0.1:8500</c>, <c>https://…</c>, or
@@ -54,11 +64,16 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
     public string KeyPrefix { get; set; } = "tenure/elections/";
 
     /// <summary>
-    /// How long Consul keeps the lock closed after a leader's session was invalidated; by default 15 seconds, as in
-    /// Consul itself. In this time, a leader that an operator has removed may still consider itself leader. The delay
-    /// makes every takeover after a crash longer, but not a takeover after a release.
+    /// How long Consul keeps the lock closed after a leader's session was invalidated; by default as long as the lease,
+    /// but from 15 to 60 seconds. In this time, a leader that an operator has removed may still consider itself leader. The delay
+    /// makes every takeover after a crash longer, but not a takeover after a release. A delay below 30 seconds also shortens the
+    /// default lease, down to 10 seconds.
     /// </summary>
-    public TimeSpan LockDelay { get; set; } = TimeSpan.FromSeconds(15);
+    public TimeSpan LockDelay
+    {
+        get => _lockDelay ?? UsualLockDelay;
+        set => _lockDelay = value;
+    }
 
     /// <summary>
     /// The value of <c>session_ttl_min</c> on the servers; by default 10 seconds, as in Consul itself. A lease is a
@@ -88,6 +103,10 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
 
     string IServiceOptions.Service => "Consul";
 
+    /// <summary>A lease that is longer than the lock-delay would outlast it when a session is destroyed.</summary>
+    TimeSpan? IServiceOptions.DefaultLease =>
+        FailoverLease.AtMost(_lockDelay ?? FailoverLease).AtLeast(new LeaderElectionOptions().LeaseDuration).AtLeast(SessionTtlMin);
+
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.List(Addresses).CheckMany(AddressProblems),
@@ -112,6 +131,9 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
     ];
 
     void IRotatingCredentials<ConsulOptions>.Follow(Func<ConsulOptions> latest) => Latest = latest;
+
+    internal SessionTerms TermsOf(TimeSpan lease) =>
+        SessionTerms.Of(lease, _lockDelay ?? lease.AtLeast(UsualLockDelay).AtMost(LongestLockDelay), SessionTtlMin);
 
     internal IElectionBackend Connect(ElectionContext context) => ConsulLeaseStore.Connect(context, this);
 

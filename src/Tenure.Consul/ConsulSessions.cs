@@ -7,13 +7,11 @@ namespace Tenure.Consul;
 /// measures the same time. A session also ends if the agent's node is removed; the lock-delay protects against that.
 /// </summary>
 /// <param name="name">A name for people who inspect the sessions.</param>
-/// <param name="ttl">How long a session lives without a renewal. Consul may keep it up to twice as long.</param>
-/// <param name="lockDelay">How long nobody can take the session's lock after it was invalidated.</param>
-internal sealed class ConsulSessions(string name, TimeSpan ttl, TimeSpan lockDelay, ConsulClient client)
+internal sealed class ConsulSessions(string name, SessionTerms terms, ConsulClient client)
 {
     public const string RenewalPath = "/v1/session/renew/";
 
-    private readonly SessionRequest _request = new(name, GoDuration.Of(ttl), GoDuration.Of(lockDelay), "release", [], []);
+    private readonly SessionRequest _request = new(name, GoDuration.Of(terms.Ttl), GoDuration.Of(terms.LockDelay), "release", [], []);
 
     /// <summary>
     /// Creates a session. If the response is lost, nobody knows the session's id, and the session expires. For the same

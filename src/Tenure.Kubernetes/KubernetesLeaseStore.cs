@@ -27,6 +27,9 @@ internal sealed class KubernetesLeaseStore : ILeaseStore<LeaseSnapshot>
         _pollInterval = kubernetes.PollInterval;
     }
 
+    /// <summary>A Lease has whole seconds. A standby whose watch fails sees the last renewal only at its next poll.</summary>
+    public TimeSpan TakeoverDelay => TimeSpan.FromSeconds(1) + _pollInterval;
+
     public Task<LeaseSnapshot> BeginAttemptAsync(CancellationToken cancellationToken) => GetAsync(cancellationToken);
 
     public Task<LeaseSnapshot> ReadAsync(CancellationToken cancellationToken) =>

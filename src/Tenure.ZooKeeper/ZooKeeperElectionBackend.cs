@@ -10,6 +10,9 @@ internal sealed class ZooKeeperElectionBackend : IElectionBackend
     /// <summary>How many times a read of the leader tries all servers before it fails.</summary>
     private const int Rounds = 2;
 
+    /// <summary>Sessions expire only at a tick. The servers do not report their <c>tickTime</c>.</summary>
+    private static readonly TimeSpan UsualTick = TimeSpan.FromSeconds(2);
+
     private readonly ElectionContext _context;
     private readonly ElectionPaths _paths;
     private readonly ZooKeeperAccess _access;
@@ -31,7 +34,7 @@ internal sealed class ZooKeeperElectionBackend : IElectionBackend
     }
 
     BackendCapabilities IElectionBackend.Capabilities =>
-        new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = InMemoryWarmUp.RunAsync };
+        new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = InMemoryWarmUp.RunAsync, TakeoverDelay = UsualTick };
 
     public IElectionSession OpenSession() =>
         new CandidateBoundSession(new ZooKeeperElectionSession(_context, _paths, _access, _pool.Value), _lifetime);

@@ -98,7 +98,7 @@ internal sealed record ApplicationJob : JobListItem
 
     private static JobVerdict VerdictOf(HostedElection owner, JobOverview job, DateTimeOffset now)
     {
-        long grace = (long)ScheduleRunner.GraceOf(owner.Election.Options).TotalMilliseconds;
+        long grace = (long)ScheduleRunner.GraceOf(owner.Election).TotalMilliseconds;
         return JobVerdict.Of(job.State, now.ToUnixTimeMilliseconds(), grace) with { Leader = job.Leader };
     }
 }

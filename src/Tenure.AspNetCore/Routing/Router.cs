@@ -29,7 +29,7 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
         }
 
         Arrival.Of(context).Endpoint.Invoked();
-        WaitBudget budget = WaitBudget.Take(context, target.Mark, Options.Timeout);
+        WaitBudget budget = WaitBudget.Take(context, target.Mark, routing.WaitLimit);
         long sentBy = target.Mark.Take(context.Request);
         (long Number, long At) failed = default;
         Location? location;

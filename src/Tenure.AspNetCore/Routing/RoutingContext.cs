@@ -17,6 +17,7 @@ internal sealed class RoutingContext
     {
         Election = services.Election(name);
         Options = options;
+        WaitLimit = options.WaitLimitIn(Election);
         IsGateway = isGateway;
         Ports = services.GetRequiredService<ServerPorts>();
         Failures = new FailureLog(name, Election.Context.Log, TimeProvider.System);
@@ -29,6 +30,9 @@ internal sealed class RoutingContext
     public LeaderElection Election { get; }
 
     public LeaderEndpointOptions Options { get; }
+
+    /// <inheritdoc cref="LeaderEndpointOptions.Timeout"/>
+    public TimeSpan WaitLimit { get; }
 
     /// <summary>Whether this host only observes the group, and has other middleware than its members.</summary>
     public bool IsGateway { get; }

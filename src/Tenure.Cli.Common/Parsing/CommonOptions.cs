@@ -89,6 +89,14 @@ internal static class CommonOptions
     public static Option<int> Seconds(string name, string description, int min, int max, int otherwise) =>
         TimeUnit.Seconds.Flag(name, description, min, max, otherwise);
 
+    /// <summary>A duration whose default depends on the backend. Its value is 0 if it is not given.</summary>
+    public static Option<int> OptionalSeconds(string name, string description, int min, int max)
+    {
+        Option<int> option = Seconds(name, description, min, max, otherwise: 0);
+        option.DefaultValueFactory = null;
+        return option;
+    }
+
     /// <summary>A whole number within limits that has no default.</summary>
     public static Option<int> OptionalNumber(string name, string description, int min, int max)
     {

@@ -27,8 +27,9 @@ internal sealed class ElectionPlace
             + "also --key-prefix and --wait-if-missing. Valkey works too"),
         ("mysql", "--connection or TENURE_MYSQL: MySqlConnector's connection string, also for MariaDB; --table"),
         ("sqlite", "--connection or TENURE_SQLITE, such as \"Data Source=elections.db\"; --table"),
-        ("consul", "--endpoints URL,… or CONSUL_HTTP_ADDR; also CONSUL_HTTP_TOKEN"),
-        ("kubernetes", "--kubeconfig, --context and --namespace; by default the settings of kubectl, or a pod's service account"),
+        ("consul", "--endpoints URL,… or CONSUL_HTTP_ADDR; also CONSUL_HTTP_TOKEN and --key-prefix"),
+        ("kubernetes", "--kubeconfig, --context and --namespace; by default the settings of kubectl, or a pod's service account. "
+            + "--lease-name chooses the Lease"),
         ("embedded", "--peers, --name and --data-dir: the processes of `tenure run` are the cluster, and there is no other service. "
             + "It works as long as a majority of them runs, and only its members can ask who leads"),
         ("azure-blobs", "--container, and --connection or AZURE_STORAGE_CONNECTION_STRING; --key-prefix"),

@@ -26,6 +26,19 @@ internal abstract class ElectionService(string name, params Option[] where)
             + "variable, such as $TENURE_POSTGRES.",
         CommonOptions.NotEmpty);
 
+    protected static readonly Option<string?> KeyPrefix = new("--key-prefix")
+    {
+        Description = "The start of the election's key; by default 'tenure:' in Redis, 'tenure/elections/' in Consul, "
+            + "and 'tenure/' in object stores.",
+        HelpName = "TEXT",
+        CustomParser = result =>
+        {
+            string text = CommonOptions.Text(result);
+            if (text.Any(char.IsControl)) result.AddError("--key-prefix: it must not contain control characters");
+            return text;
+        },
+    };
+
     public string Name => name;
 
     public IReadOnlyList<Option> Where => where;
@@ -117,7 +130,7 @@ internal abstract class ElectionService<TOptions>(string name, ElectionService<T
     /// <summary>Reads the service's options from the command line and the environment.</summary>
     protected abstract TOptions Read(ParseResult parsed, LeaderElectionOptions? options);
 
-    /// <summary>The environment variables for options that have no flag.</summary>
+    /// <summary>The environment variables or flags that set the options, for messages.</summary>
     protected virtual IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>();
 
     /// <inheritdoc cref="ElectionService.Address"/>

@@ -8,7 +8,7 @@ namespace Tenure.Cli.Backends;
 /// Elections in a Kubernetes Lease. The cluster is the one that kubectl would use; in a pod it is the pod's own.
 /// </summary>
 internal sealed class KubernetesService()
-    : ElectionService<KubernetesOptions>("kubernetes", KubernetesElection.Create, KubeConfig, Context, Namespace)
+    : ElectionService<KubernetesOptions>("kubernetes", KubernetesElection.Create, KubeConfig, Context, Namespace, LeaseName)
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
 
@@ -27,6 +27,14 @@ internal sealed class KubernetesService()
         "The namespace of the Lease; by default that of the context or the pod, or default.",
         CommonOptions.NotEmpty);
 
+    private static readonly Option<string?> LeaseName = CommonOptions.Value(
+        "--lease-name", "NAME", "The name of the Lease; by default it follows from the election's name.", CommonOptions.NotEmpty);
+
+    protected override IReadOnlyDictionary<string, string> Variables { get; } = new Dictionary<string, string>
+    {
+        [nameof(KubernetesOptions.LeaseName)] = LeaseName.Name,
+    };
+
     protected override KubernetesOptions Read(ParseResult parsed, LeaderElectionOptions? options)
     {
         var kubernetes = new KubernetesOptions
@@ -34,6 +42,7 @@ internal sealed class KubernetesService()
             KubeConfig = parsed.GetValue(KubeConfig),
             Context = parsed.GetValue(Context),
             Namespace = parsed.GetValue(Namespace),
+            LeaseName = parsed.GetValue(LeaseName),
         };
         // A candidate must have time for a second attempt before its lease expires. A command that only reads makes one
         // attempt and has no lease.
@@ -45,6 +54,7 @@ internal sealed class KubernetesService()
     protected override IEnumerable<string> Address(KubernetesOptions service)
     {
         using Access access = Access.Find(service);
-        return [$"{access.Server}", access.NamespaceOf(service)];
+        string[] place = [$"{access.Server}", access.NamespaceOf(service)];
+        return service.LeaseName is { } lease ? [.. place, $"Lease '{lease}'"] : place;
     }
 }

@@ -9,18 +9,6 @@ namespace Tenure.Cli.Backends;
 /// <summary>A store that holds each election in a versioned record.</summary>
 internal abstract class RecordService(string name, params Option[] where) : ElectionService(name, where)
 {
-    protected static readonly Option<string?> KeyPrefix = new("--key-prefix")
-    {
-        Description = "The start of the election's key; by default 'tenure:' in Redis, and 'tenure/' in object stores.",
-        HelpName = "TEXT",
-        CustomParser = result =>
-        {
-            string text = CommonOptions.Text(result);
-            if (text.Any(char.IsControl)) result.AddError("--key-prefix: it must not contain control characters");
-            return text;
-        },
-    };
-
     /// <summary>The variable that replaces <c>--connection</c>, such as <c>TENURE_REDIS</c>.</summary>
     protected virtual string ConnectionVariable => $"TENURE_{Name.ToUpperInvariant()}";
 

@@ -31,8 +31,8 @@ internal static class LiftCommand
         Argument<string> election = CommonOptions.Election();
         Option<long> above = CommonOptions.TokenNumber("--above", "All later tokens are higher than this number.");
         above.Required = true;
-        Option<int> timeout = CommonOptions.Seconds(
-            "--timeout", "How long to wait for the current leadership to end.", 1, 86400, 60);
+        Option<int> timeout = CommonOptions.OptionalSeconds(
+            "--timeout", "How long to wait for the current leadership to end; by default 60, and longer on Consul.", 1, 86400);
         Option<bool> json = CommonOptions.Json();
         var command = new Command("lift", About) { election, above, timeout, json };
         ElectionPlace.AddTo(command);
@@ -57,6 +57,7 @@ internal static class LiftCommand
         LeaderElectionOptions options = new() { TokensAbove = above };
         options.CandidateId = $"lift-{options.CandidateId}";
         using LeaderElection election = service.Open(parsed, name, options);
+        if (seconds == 0) seconds = (int)RepairTarget.TimeoutOf(election).TotalSeconds;
         using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         late.CancelAfter(TimeSpan.FromSeconds(seconds));
         try

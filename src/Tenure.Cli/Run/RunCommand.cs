@@ -46,8 +46,8 @@ internal static class RunCommand
             Description = "The command and its arguments. They come last, after --.",
             Arity = ArgumentArity.OneOrMore,
         };
-        Option<int> lease = CommonOptions.Seconds(
-            "--lease", "How long others wait for a silent leader before the next one leads.", 2, 3600, 10);
+        Option<int> lease = CommonOptions.OptionalSeconds(
+            "--lease", "How long others wait for a silent leader before the next one leads; by default 10, and 30 on Consul.", 2, 3600);
         Option<string?> candidate = CandidateOption();
         Option<string?> preference = PreferenceOption();
         Option<long> above = CommonOptions.TokenNumber(
@@ -77,16 +77,15 @@ internal static class RunCommand
         });
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            TimeSpan duration = TimeSpan.FromSeconds(parsed.GetValue(lease));
             var options = new LeaderElectionOptions
             {
-                LeaseDuration = duration,
-                RenewInterval = GroupDeadline.RenewEvery(duration),
                 DrainTimeout = ScheduleFlags.DrainTimeoutOf(parsed),
                 Preference = Enum.Parse<Preference>(parsed.GetValue(preference) ?? nameof(Preference.None), ignoreCase: true),
                 CheckClock = ClockFlag.ChecksClock(parsed),
                 TokensAbove = parsed.GetValue(above),
             };
+            if (parsed.GetValue(lease) is > 0 and var seconds) options.LeaseDuration = TimeSpan.FromSeconds(seconds);
+            options.RenewInterval = GroupDeadline.RenewEvery(options.LeaseDuration);
             TakeoverFlags.Apply(parsed, options);
             if (parsed.GetValue(candidate) is { } own) options.CandidateId = own;
             using ILoggerFactory loggers = CommandLoggers.Create(parsed.GetValue(ledger), options.CandidateId);

@@ -72,7 +72,7 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         return _dispatcher.RunAsync(stopping);
 
         JobDefinition Define(string name, ScheduleOptions options) =>
-            new(name, options, options.ToPlan(Election.Options), RunAsync);
+            new(name, options, options.ToPlan(Election), RunAsync);
     }
 
     private async Task WatchLeadingAsync(Leadership leadership, Task leading)

@@ -80,7 +80,7 @@ public sealed partial class LeaderElection
         TimeProvider? timeProvider,
         ILoggerFactory? loggerFactory)
     {
-        options ??= new LeaderElectionOptions();
+        options = (options ?? new LeaderElectionOptions()).On(service);
         ThrowIfBroken(
             name,
             [.. options.Problems(), .. service.Problems(), .. service.ProblemsOf(PreferenceElection.LongestName(name, options), options)]);

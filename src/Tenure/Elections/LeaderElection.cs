@@ -55,6 +55,9 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
 
     internal ElectionJournal Journal { get; }
 
+    /// <summary>The longest time from a leader's crash until the next candidate can lead, without the time of its requests.</summary>
+    internal TimeSpan MaxTakeover => Options.LeaseDuration + Backend.Capabilities.TakeoverDelay;
+
     /// <summary>Null without a fast takeover. Siblings share it.</summary>
     internal PeerList? Peers { get; }
 

@@ -9,6 +9,7 @@ namespace Tenure;
 public sealed class LeaderElectionOptions : IOptionTable
 {
     private string _name = $"{Environment.MachineName}-{Environment.ProcessId}";
+    private TimeSpan? _leaseDuration;
     private bool? _fastTakeover;
 
     /// <summary>
@@ -31,12 +32,19 @@ public sealed class LeaderElectionOptions : IOptionTable
 
     /// <summary>
     /// How long the backend waits for a silent leader before another candidate may lead; by default ten
-    /// seconds. A shorter time means a faster takeover after a crash, but tolerates slow networks and paused processes
-    /// less.
+    /// seconds, and thirty on Consul. A shorter time means a faster takeover after a crash, but tolerates slow networks and
+    /// paused processes less.
     /// </summary>
-    public TimeSpan LeaseDuration { get; set; } = LeaseTerms.DefaultDuration;
+    public TimeSpan LeaseDuration
+    {
+        get => _leaseDuration ?? DefaultLease ?? LeaseTerms.DefaultDuration;
+        set => _leaseDuration = value;
+    }
 
-    /// <summary>How often the leader renews its lease; by default three times in each <see cref="LeaseDuration"/>.</summary>
+    /// <summary>
+    /// How often the leader renews its lease; by default three times in each <see cref="LeaseDuration"/> that you set, and
+    /// otherwise in ten seconds.
+    /// </summary>
     public TimeSpan? RenewInterval { get; set; }
 
     /// <summary>
@@ -106,8 +114,13 @@ public sealed class LeaderElectionOptions : IOptionTable
     /// </summary>
     public IPEndPoint? FastTakeoverEndpoint { get; set; }
 
-    internal LeaseTerms Terms =>
-        new(LeaseDuration, RenewInterval ?? LeaseDuration / 3, (int)Math.Clamp(ClockDrift * 1e6, -1, 1e6), DrainTimeout);
+    /// <inheritdoc cref="IServiceOptions.DefaultLease"/>
+    internal TimeSpan? DefaultLease { get; set; }
+
+    /// <summary>A backend's longer default must outlast an outage, so fewer renewals must not use it up.</summary>
+    private TimeSpan RenewEvery => RenewInterval ?? (_leaseDuration ?? LeaseTerms.DefaultDuration) / 3;
+
+    internal LeaseTerms Terms => new(LeaseDuration, RenewEvery, (int)Math.Clamp(ClockDrift * 1e6, -1, 1e6), DrainTimeout);
 
     /// <summary>Whether the host is a developer's, where the sudden end of a process says nothing about its work.</summary>
     internal bool IsInDevelopment { get; set; }
@@ -149,6 +162,15 @@ public sealed class LeaderElectionOptions : IOptionTable
     {
         var copy = (LeaderElectionOptions)MemberwiseClone();
         copy.TokensAbove = 0;
+        return copy;
+    }
+
+    /// <summary>Returns the options with the service's defaults. The caller may also use its own object for another service.</summary>
+    internal LeaderElectionOptions On(IServiceOptions service)
+    {
+        if (service.DefaultLease == DefaultLease) return this;
+        var copy = (LeaderElectionOptions)MemberwiseClone();
+        copy.DefaultLease = service.DefaultLease;
         return copy;
     }
 

@@ -119,7 +119,7 @@ public sealed class ScheduleOptions : IOptionTable
     internal ScheduleOptions Copy() => (ScheduleOptions)MemberwiseClone();
 
     /// <summary>The options must be valid. Jobs with equal options can share the result.</summary>
-    internal SchedulePlan ToPlan(LeaderElectionOptions candidate)
+    internal SchedulePlan ToPlan(LeaderElection candidate)
     {
         Timetable ticks = Timetable.Parse(Expression, TimeZones.Find(TimeZone, out _)!, out _)!;
         return new SchedulePlan(
@@ -137,7 +137,7 @@ public sealed class ScheduleOptions : IOptionTable
             OwesTicks = IsAtomic && Missed is null or MissedTicks.All,
             LimitsCatchUp = Missed is null,
             SkipWhileRunning = SkipWhileRunning,
-            IsCrashPlanned = candidate.IsInDevelopment,
+            IsCrashPlanned = candidate.Options.IsInDevelopment,
             Timeout = (long?)Timeout?.TotalMilliseconds,
             Jitter = (long)Jitter.TotalMilliseconds,
             Parse = (expression, zone) => Timetable.OfStored(expression, zone)?.NextAfter,

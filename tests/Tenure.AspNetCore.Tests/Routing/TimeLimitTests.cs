@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -154,6 +155,25 @@ public sealed class TimeLimitTests : RoutedHosts
         gateway.Lifetime.StopApplication();
 
         (await waiting.WaitAsync(Eventually.Deadline)).Status.ShouldBe(HttpStatusCode.ServiceUnavailable);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task By_default_a_request_may_wait_for_a_whole_takeover_and_the_other_limits_stay(bool hasLeader)
+    {
+        HasLeader = hasLeader;
+        await using WebApplication receiver = await WebHost.StartAsync(
+            _ => { }, app => app.MapPost("/acme", (HttpRequest request) => $"{request.Headers[WaitBudget.Header]}"));
+        await StartOwnerAsync(new("owner") { Address = receiver.Address().AbsoluteUri });
+        WebApplication sender = await StartAsync(new("gateway") { Timeout = null });
+        RoutingContext routing = sender.Services.GetRequiredKeyedService<RoutingContext>("work");
+
+        // The lease is an hour, and a standby polls every five minutes.
+        routing.WaitLimit.ShouldBe((Hour * 1.01) + TimeSpan.FromSeconds(305));
+        (routing.Options.IdleLimit.TotalSeconds, routing.Options.DrainLimit.TotalSeconds).ShouldBe((15, 15));
+        if (hasLeader) return; // A stand-in cannot confirm a leader's lease.
+        double.Parse((await PostAsync(sender)).Body, CultureInfo.InvariantCulture).ShouldBeGreaterThan(Hour.TotalMilliseconds);
     }
 
     [Fact]

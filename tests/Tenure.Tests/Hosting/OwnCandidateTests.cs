@@ -34,7 +34,7 @@ public sealed class OwnCandidateTests : IDisposable
     {
         using LineLog log = new();
         using LeaderElection election = LeaderElection.CreateInMemory("job", _elections, loggerFactory: log);
-        ScheduleJournal journal = new(election, new ScheduleOptions { Expression = "@daily" }.ToPlan(election.Options));
+        ScheduleJournal journal = new(election, new ScheduleOptions { Expression = "@daily" }.ToPlan(election));
         LeaderElectionException failure = new("no route", isTransient: true);
 
         journal.RequestFailed(failure);

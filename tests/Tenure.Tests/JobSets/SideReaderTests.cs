@@ -16,7 +16,7 @@ public sealed class SideReaderTests : IDisposable
     public SideReaderTests()
     {
         ScheduleOptions options = new() { Expression = "@hourly" };
-        JobDefinition definition = new("job", options, options.ToPlan(new()), (_, _, _) => Task.CompletedTask);
+        JobDefinition definition = new("job", options, options.ToPlan(), (_, _, _) => Task.CompletedTask);
         JobDispatcher dispatcher = new(_store.Open("shop"), site: null!, new JobSetOptions(), TimeProvider.System);
         TrackedJob job = new(definition, new Moment(TimeProvider.System));
         _record = new ScheduleDocument(_store.Open("job"));
@@ -77,7 +77,7 @@ public sealed class SideReaderTests : IDisposable
 
     private async Task<ScheduleState> StoreAsync(string expression, string? set = "shop")
     {
-        SchedulePlan plan = new ScheduleOptions { Expression = expression }.ToPlan(new()) with { Set = set };
+        SchedulePlan plan = new ScheduleOptions { Expression = expression }.ToPlan() with { Set = set };
         ScheduleState state = JobScheduler.Initial(plan, remembered: null, Timetable.Now(TimeProvider.System));
         await _record.UpdateAsync(_ => state, default);
         return state;

@@ -126,7 +126,7 @@ public sealed class JobHistoryTests : IDisposable
         LeaderElection election = _store.Open("job", _log);
         using CancellationTokenSource done = new();
         await using Leadership leadership = await election.CampaignAsync();
-        SchedulePlan plan = options.ToPlan(election.Options) with { Election = election.Name };
+        SchedulePlan plan = options.ToPlan(election) with { Election = election.Name };
         ScheduleRunner runner = new(new Owner(done.Token), election, options, _clock, plan);
         await runner.RunAsync(leadership, (run, _) => run.Work.ExecuteAsync(WorkAsync), default).WaitAsync(Eventually.Deadline);
 

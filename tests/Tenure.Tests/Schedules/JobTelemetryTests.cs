@@ -43,7 +43,7 @@ public sealed class JobTelemetryTests : IAsyncLifetime
     public async Task The_jobs_of_all_tenants_share_one_series()
     {
         using LeaderElection tenant = (await _job.StartAsync()).Services.Election("shop").OpenJob("report:acme");
-        SchedulePlan plan = new ScheduleOptions { Expression = "@daily" }.ToPlan(tenant.Options) with { Set = "shop" };
+        SchedulePlan plan = new ScheduleOptions { Expression = "@daily" }.ToPlan(tenant) with { Set = "shop" };
         ScheduleJournal journal = new(tenant, plan) { ScheduleName = "acme" };
 
         journal.Started(

@@ -8,7 +8,7 @@ public sealed class LostResponseTests : IAsyncLifetime, IDisposable
 {
     private readonly RecordStore _store = new();
     private readonly JobScheduler _leader =
-        new(new ScheduleOptions { Expression = Schedule.Never, Attempts = 1 }.ToPlan(new()), token: 1, "leader");
+        new(new ScheduleOptions { Expression = Schedule.Never, Attempts = 1 }.ToPlan(), token: 1, "leader");
     private readonly List<RunState> _started = [];
 
     public enum Loss

@@ -19,7 +19,7 @@ public sealed class OutputLimitTests
     private static readonly RunState Running = Failed with { Status = RunStatus.Running, Ended = null, Error = null };
 
     private static readonly ScheduleState Job =
-        JobScheduler.Initial(new ScheduleOptions { Expression = "@daily" }.ToPlan(new()), null, now: 0) with { Runs = [Running] };
+        JobScheduler.Initial(new ScheduleOptions { Expression = "@daily" }.ToPlan(), null, now: 0) with { Runs = [Running] };
 
     [Fact]
     public async Task A_million_lines_cause_one_small_write_a_second()

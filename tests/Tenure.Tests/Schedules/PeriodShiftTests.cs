@@ -253,7 +253,7 @@ public sealed class PeriodShiftTests
 
     private static SchedulePlan Plan(string schedule) =>
         new ScheduleOptions { Expression = schedule.Split('|')[0], TimeZone = schedule.Split('|').ElementAtOrDefault(1) ?? "UTC" }
-            .ToPlan(new LeaderElectionOptions());
+            .ToPlan();
 
     private static ScheduleState AfterLastTick(string schedule, long now)
     {

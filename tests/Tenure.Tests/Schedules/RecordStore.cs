@@ -34,7 +34,7 @@ internal sealed class RecordStore : IDisposable
     /// <summary>Stores a job as a replica would that has stopped since.</summary>
     public async Task<ScheduledJob> AddJobAsync(string name, string? set = null)
     {
-        SchedulePlan plan = new ScheduleOptions { Expression = "@daily" }.ToPlan(new()) with { Set = set };
+        SchedulePlan plan = new ScheduleOptions { Expression = "@daily" }.ToPlan() with { Set = set };
         await new ScheduleDocument(Open(name)).UpdateAsync(_ => JobScheduler.Initial(plan, null, now: 0), default);
         return new ScheduledJob(Open(name));
     }

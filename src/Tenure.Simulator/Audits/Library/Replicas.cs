@@ -23,7 +23,7 @@ internal sealed class SetReplica(Shop shop, Release release, string name) : Repl
     private JobDefinition Define(string job, JobPolicy policy, string expression)
     {
         ScheduleOptions options = policy.ToOptions(expression, Release.FormerNameOf(job));
-        return new(Release.NameOf(job), options, options.ToPlan(Election.Options), (_, tick, lost) =>
+        return new(Release.NameOf(job), options, options.ToPlan(Election), (_, tick, lost) =>
             WorkAsync(Shop.Jobs[tick.ScheduleName is { } tenant ? AuditScenario.JobOf(tenant) : job], tick, lost));
     }
 }

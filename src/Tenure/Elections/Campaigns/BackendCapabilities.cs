@@ -29,6 +29,9 @@ internal sealed record BackendCapabilities
     /// <summary>Whether a failed holder's lease expires only a whole duration after another candidate has first read it.</summary>
     public bool ReadersTimeLeases { get; init; }
 
+    /// <summary>How much longer than the lease it may take from a leader's crash until the next candidate can lead.</summary>
+    public TimeSpan TakeoverDelay { get; init; }
+
     /// <summary>Null if a read shows only the leader, and the service itself ends a lease that is not renewed.</summary>
     public Func<CancellationToken, Task<LeaseReading>>? ReadLeaseAsync { get; init; }
 

@@ -19,6 +19,9 @@ internal interface ILeaseStore<T> : IDisposable
     /// <inheritdoc cref="BackendCapabilities.BatchesRequests"/>
     bool BatchesRequests => false;
 
+    /// <inheritdoc cref="BackendCapabilities.TakeoverDelay"/>
+    TimeSpan TakeoverDelay => TimeSpan.Zero;
+
     /// <inheritdoc cref="BackendCapabilities.CheckLeasesAsync"/>
     Func<CancellationToken, Task>? CheckLeasesAsync => null;
 

@@ -14,6 +14,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
         BatchesRequests = store.BatchesRequests,
         CheckLeasesAsync = store.CheckLeasesAsync,
         ReadersTimeLeases = !store.ExpiresLeases,
+        TakeoverDelay = store.TakeoverDelay + (store.ExpiresLeases ? TimeSpan.Zero : Drift),
         ReadLeaseAsync = ReadLeaseAsync,
         Server = store.Server,
         ReadLastTokenAsync = store.ReadLastTokenAsync,
@@ -21,6 +22,9 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
         MissingLease = store as IMissingLeaseWait,
         DeposeAsync = DeposeAsync,
     };
+
+    /// <summary>What a <see cref="LeaseTimer"/> adds to a lease.</summary>
+    private TimeSpan Drift => context.Options.LeaseDuration * context.Options.ClockDrift;
 
     public IElectionSession OpenSession() => new LeaseSession<T>(context, store, () => Volatile.Read(ref _evicted).Token);
 

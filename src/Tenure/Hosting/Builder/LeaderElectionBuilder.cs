@@ -91,9 +91,11 @@ public sealed partial class LeaderElectionBuilder
     }
 
     /// <summary>Uses a backend of the library, which runs on the library's own threads.</summary>
-    internal LeaderElectionBuilder UseBuiltInBackend(Func<IServiceProvider, ElectionContext, IElectionBackend> connect)
+    internal LeaderElectionBuilder UseBuiltInBackend(
+        Func<IServiceProvider, ElectionContext, IElectionBackend> connect, Func<IServiceProvider, TimeSpan?>? findDefaultLease = null)
     {
         Unbuilt.Connect = connect;
+        Unbuilt.FindDefaultLease = findDefaultLease;
         Services.AddKeyedSingleton(Name, (provider, _) => connect(provider, provider.ContextOf(Name)));
         return this;
     }

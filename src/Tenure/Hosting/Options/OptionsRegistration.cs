@@ -67,8 +67,9 @@ internal static class OptionsRegistration
                 if (provider.GetService<BackendOverride>() is null) provider.OptionsOf<TOptions>(name);
             });
         // A reloaded configuration must not move the siblings of a running candidate to another service.
-        return builder.UseBuiltInBackend((provider, context) =>
-            connect(provider, context, context.Family.Share(() => Evaluate(provider))));
+        return builder.UseBuiltInBackend(
+            (provider, context) => connect(provider, context, context.Family.Share(() => Evaluate(provider))),
+            provider => provider.OptionsOf<TOptions>(name).DefaultLease);
 
         TOptions Evaluate(IServiceProvider provider)
         {
@@ -102,7 +103,7 @@ internal static class OptionsRegistration
     {
         try
         {
-            LeaderElectionOptions candidate = provider.OptionsOf<LeaderElectionOptions>(name);
+            LeaderElectionOptions candidate = provider.OptionsOf<LeaderElectionOptions>(name).On(service);
             return service.ProblemsOf(PreferenceElection.LongestName(name, candidate), candidate);
         }
         catch (OptionsValidationException)

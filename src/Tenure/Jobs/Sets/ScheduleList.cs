@@ -189,7 +189,7 @@ internal sealed class ScheduleList(
         ScheduleOptions options = template.Options.Copy();
         options.Expression = schedule.Expression;
         options.TimeZone = schedule.TimeZone;
-        SchedulePlan plan = options.ToPlan(Context.Options) with { HasFixedName = template.Plan!.HasFixedName };
+        SchedulePlan plan = options.ToPlan(dispatcher.Set) with { HasFixedName = template.Plan!.HasFixedName };
         return template with
         {
             Options = options,

@@ -20,7 +20,7 @@ internal sealed class SingleJob : IScheduleOwner
         _election = election;
         _isEnabled = options.Enabled;
         Moment given = new(clock);
-        SchedulePlan plan = options.ToPlan(election.Options) with { Election = election.Name, Since = given.Instant };
+        SchedulePlan plan = options.ToPlan(election) with { Election = election.Name, Since = given.Instant };
         _conflicts = new ConflictWatch(election, plan, clock);
         Runner = new(this, election, options, clock, plan) { Given = given, RunsCommands = runsCommands };
     }

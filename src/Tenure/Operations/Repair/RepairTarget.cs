@@ -30,7 +30,8 @@ internal sealed record RepairTarget(LeaderElection Owner, IReadOnlyList<IFence> 
     public long Now => Timetable.LatestNow(Clock);
 
     /// <summary>How long to wait for a leader's lease, or for the transaction of a tick.</summary>
-    public static TimeSpan TimeoutOf(LeaderElection owner) => (3 * owner.Options.LeaseDuration).AtLeast(TimeSpan.FromMinutes(1));
+    public static TimeSpan TimeoutOf(LeaderElection owner) =>
+        (owner.MaxTakeover + (2 * owner.Options.LeaseDuration)).AtLeast(TimeSpan.FromMinutes(1));
 
     public static RepairTarget Of(HostedElection hosted) =>
         new(hosted.Election, hosted.Fences, hosted.Clock)

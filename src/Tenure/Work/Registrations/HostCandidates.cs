@@ -39,6 +39,8 @@ internal static class HostCandidates
         LeaderElectionOptions options = services.OptionsOf<LeaderElectionOptions>(name);
         // The options are evaluated when the host is built, which is before the application can add URLs to its server.
         options.Address ??= Registration.Find(services, name)?.FindAddress?.Invoke(services);
+        if (services.GetService<BackendOverride>() is null)
+            options.DefaultLease ??= Registration.Find(services, name)?.FindDefaultLease?.Invoke(services);
         options.IsInDevelopment = services.IsDevelopment();
         options.Seen ??= new(waits: !options.IsInDevelopment);
         runtime ??= services.GetRequiredService<ElectionRuntime>();

@@ -16,6 +16,9 @@ internal sealed class Registration(string name)
     /// <summary>Finds the candidate's address if its options have none; null if it needs none.</summary>
     public Func<IServiceProvider, Uri?>? FindAddress { get; set; }
 
+    /// <summary>Finds the backend's <see cref="IServiceOptions.DefaultLease"/>; null if the backend has no options.</summary>
+    public Func<IServiceProvider, TimeSpan?>? FindDefaultLease { get; set; }
+
     /// <summary>Null if the host runs nothing, and the application campaigns by itself.</summary>
     public IWorkload? Workload { get; set; }
 

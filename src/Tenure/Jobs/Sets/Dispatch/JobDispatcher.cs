@@ -79,7 +79,7 @@ internal sealed partial class JobDispatcher
     public long Now => Timetable.Now(Clock);
 
     /// <inheritdoc cref="SchedulePlan.Grace"/>
-    public long Grace => (long)ScheduleRunner.GraceOf(Set.Options).TotalMilliseconds;
+    public long Grace => (long)ScheduleRunner.GraceOf(Set).TotalMilliseconds;
 
     /// <summary>Since when it has not started yet, or has ended; null while it runs.</summary>
     public long? StoppedSince

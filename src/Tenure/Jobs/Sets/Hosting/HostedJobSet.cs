@@ -124,7 +124,7 @@ internal sealed class HostedJobSet
     private JobDefinition Define(JobRegistration job, ScheduleOptions options)
     {
         _hosted.Services.GetRequiredService<BoundDurations>().Check(options);
-        SchedulePlan? plan = options.Enabled ? options.ToPlan(_hosted.Election.Options) : null;
+        SchedulePlan? plan = options.Enabled ? options.ToPlan(_hosted.Election) : null;
         return new(job.Name, options, plan, job.Work) { HasTenants = job.Source is not null };
     }
 }
