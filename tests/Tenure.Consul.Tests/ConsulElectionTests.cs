@@ -13,6 +13,9 @@ public sealed class ConsulElectionTests(SharedConsul shared) : RemoteElectionCon
     /// </summary>
     protected override double QuestionsPerWaiting => 3;
 
+    /// <summary>Consul keeps a session for up to twice its time.</summary>
+    protected override TimeSpan MaxTakeoverTime(TimeSpan lease) => base.MaxTakeoverTime(lease) + lease;
+
     protected override async Task<IRemoteCoordinator> SharedAsync() => new ConsulCoordinator(await shared.Server);
 
     protected override async Task<IRemoteCoordinator> StartAsync() => new ConsulCoordinator(await ConsulServer.StartAsync());

@@ -38,7 +38,7 @@ public sealed class Relay : IDisposable
     /// <summary>The approximate number of requests to the server. A request that is sent in two pieces counts twice.</summary>
     public int Questions => Volatile.Read(ref _questions);
 
-    /// <summary>The shortest time from a request to its response.</summary>
+    /// <summary>How long all data from the server is under way, so the shortest time from a request to its response.</summary>
     public TimeSpan Delay { get; set; }
 
     /// <summary>How long each new connection takes before anything passes, as with a slow DNS, TLS or login.</summary>
@@ -57,6 +57,12 @@ public sealed class Relay : IDisposable
     public void HoldAnswers()
     {
         lock (_gate) _responsesPass = Held(_responsesPass);
+    }
+
+    /// <summary>From now on, requests are held back, and what the server sends passes.</summary>
+    public void HoldRequests()
+    {
+        lock (_gate) _requestsPass = Held(_requestsPass);
     }
 
     /// <summary>From now on, nothing passes.</summary>
@@ -120,10 +126,11 @@ public sealed class Relay : IDisposable
     }
 
     /// <summary>Returns when a piece of a response may pass.</summary>
-    /// <param name="requestedAt">When the request was sent that this response belongs to; null for later pieces of the response.</param>
-    internal async Task PassResponseAsync(long? requestedAt)
+    /// <param name="isFirst">Whether it is the first piece since a request.</param>
+    /// <param name="arrivedAt">When the piece reached the relay.</param>
+    internal async Task PassResponseAsync(bool isFirst, long arrivedAt)
     {
-        if (requestedAt is { } since)
+        if (isFirst)
         {
             lock (_gate)
             {
@@ -134,11 +141,10 @@ public sealed class Relay : IDisposable
                     _heldFromHasCome.TrySetResult();
                 }
             }
-
-            TimeSpan left = Delay - Stopwatch.GetElapsedTime(since);
-            if (left > TimeSpan.Zero) await Task.Delay(left);
         }
 
+        TimeSpan left = Delay - Stopwatch.GetElapsedTime(arrivedAt);
+        if (left > TimeSpan.Zero) await Task.Delay(left);
         Task passes;
         lock (_gate) passes = _responsesPass.Task;
         await passes;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Threading.Channels;
 
 namespace Tenure.Contract;
 
@@ -9,8 +10,11 @@ internal sealed class RelayedConnection(TcpClient client, Relay relay) : IDispos
 {
     private const int LongestPiece = 1 << 16;
 
+    /// <summary>While so many pieces wait in one direction, the relay reads no more.</summary>
+    private const int MaxPieces = 256;
+
     private readonly TcpClient _server = new() { NoDelay = true };
-    private long _requestedAt;
+    private bool _awaitsResponse;
 
     /// <summary>Returns when both ends have closed the connection, or when the test has broken it.</summary>
     public async Task RunAsync(int server)
@@ -36,34 +40,53 @@ internal sealed class RelayedConnection(TcpClient client, Relay relay) : IDispos
         _server.Dispose();
     }
 
-    private async Task PassAsync(TcpClient from, TcpClient to, Func<int, Task> mayPass)
+    /// <summary>Reads ahead of what has passed, so that the delays of successive pieces do not add up.</summary>
+    private static async Task ReadAsync(TcpClient from, ChannelWriter<Piece> pieces)
     {
-        byte[] piece = new byte[LongestPiece];
+        byte[] buffer = new byte[LongestPiece];
         try
         {
-            while (await from.GetStream().ReadAsync(piece) is var length and > 0)
+            while (await from.GetStream().ReadAsync(buffer) is var length and > 0)
+                await pieces.WriteAsync(new Piece(buffer[..length], Stopwatch.GetTimestamp()));
+            pieces.TryComplete();
+        }
+        catch (Exception exception) when (IsOfConnection(exception))
+        {
+            pieces.TryComplete(exception);
+        }
+    }
+
+    private static bool IsOfConnection(Exception failed) => failed is IOException or SocketException or InvalidOperationException;
+
+    private async Task PassAsync(TcpClient from, TcpClient to, Func<Piece, Task> mayPass)
+    {
+        Channel<Piece> pieces = Channel.CreateBounded<Piece>(MaxPieces);
+        _ = ReadAsync(from, pieces.Writer);
+        try
+        {
+            await foreach (Piece piece in pieces.Reader.ReadAllAsync())
             {
-                await mayPass(length);
-                await to.GetStream().WriteAsync(piece.AsMemory(0, length));
+                await mayPass(piece);
+                await to.GetStream().WriteAsync(piece.Data);
             }
 
             to.Client.Shutdown(SocketShutdown.Send);
         }
-        catch (Exception exception) when (exception is IOException or SocketException or InvalidOperationException)
+        catch (Exception exception) when (IsOfConnection(exception))
         {
+            pieces.Writer.TryComplete();
             Dispose(); // If one end cannot receive everything, the other need not wait.
         }
     }
 
-    private Task PassRequestAsync(int length)
+    private Task PassRequestAsync(Piece piece)
     {
-        Volatile.Write(ref _requestedAt, Stopwatch.GetTimestamp());
-        return relay.PassRequestAsync(length);
+        Volatile.Write(ref _awaitsResponse, true);
+        return relay.PassRequestAsync(piece.Data.Length);
     }
 
-    private Task PassResponseAsync(int length)
-    {
-        long requestedAt = Interlocked.Exchange(ref _requestedAt, 0);
-        return relay.PassResponseAsync(requestedAt > 0 ? requestedAt : null);
-    }
+    private Task PassResponseAsync(Piece piece) =>
+        relay.PassResponseAsync(isFirst: Interlocked.Exchange(ref _awaitsResponse, false), piece.ArrivedAt);
+
+    private readonly record struct Piece(byte[] Data, long ArrivedAt);
 }

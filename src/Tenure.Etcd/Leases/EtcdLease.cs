@@ -42,12 +42,15 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
 
     public long Id => id;
 
-    /// <summary>Adds a candidate. Returns null if this lease accepts no new candidates.</summary>
+    /// <summary>
+    /// Adds a candidate. Returns null if this lease accepts no new candidates. That includes a lease whose renewals have long been
+    /// unconfirmed: they may still arrive, and ever new campaigns would keep the keys of the former ones alive.
+    /// </summary>
     public LeaseShare? TryJoin(string election)
     {
         lock (_gate)
         {
-            if (_isOver) return null;
+            if (_isOver || (_isGranted && runtime.Clock.Now - _last.Sent > duration)) return null;
             LeaseShare share = new(this, election, ++_joined, runtime.Clock.Now);
             _shares.Add(share);
             return share;

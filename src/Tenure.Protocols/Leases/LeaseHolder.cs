@@ -35,6 +35,9 @@ internal enum Stage : byte
 /// - After the deadline has passed, no response can continue the leadership.
 /// - The work stops before the lease is released. A lost lease is not renewed.
 ///
+/// A candidate that waits also gives up when its renewals stay unconfirmed. They may arrive although their responses are
+/// lost, and would keep it first in a queue in which it never learns of its turn.
+///
 /// Others must guarantee three things. The driver's clock must count the time in which the machine was suspended. A
 /// fence must refuse writes after a pause between a check of the clock and the write. And the grantor must never renew
 /// an expired lease.
@@ -51,6 +54,10 @@ internal sealed record LeaseHolder
     private MonotonicTime _newestAcknowledged;
     private MonotonicTime _nextRenewal = MonotonicTime.Never;
     private MonotonicTime _drainEnd = MonotonicTime.Never;
+
+    /// <summary>A grant may arrive late, so the first renewal has its full time from then on.</summary>
+    private MonotonicTime _firstRenewalEnd;
+
     private bool _won;
 
     public LeaseHolder(LeaseTerms terms)
@@ -75,13 +82,15 @@ internal sealed record LeaseHolder
     /// <summary>The time of the next call of <see cref="Tick"/>.</summary>
     public MonotonicTime NextDeadline => Stage switch
     {
-        Stage.Standing => _nextRenewal,
+        Stage.Standing => MonotonicTime.Earlier(_nextRenewal, StandingEnd),
         Stage.Leading => MonotonicTime.Earlier(_nextRenewal, Deadline),
         Stage.Draining => MonotonicTime.Earlier(MonotonicTime.Earlier(_nextRenewal, Deadline), _drainEnd),
         _ => MonotonicTime.Never,
     };
 
     private bool Renews => Stage is Stage.Standing or Stage.Leading or Stage.Draining;
+
+    private MonotonicTime StandingEnd => MonotonicTime.Later(Deadline, _firstRenewalEnd);
 
     /// <summary>Starts a campaign. The candidate must be idle.</summary>
     public void Campaign(List<LeaseEffect> effects)
@@ -102,6 +111,8 @@ internal sealed record LeaseHolder
         Stage = Stage.Standing;
         _lastSent = sent;
         Confirm(sent, granted, now, effects);
+        if (Stage != Stage.Standing) return;
+        _firstRenewalEnd = now + (Deadline - sent);
         RenewWhereDue(now, effects);
     }
 
@@ -113,9 +124,8 @@ internal sealed record LeaseHolder
     {
         if (campaign != _campaign || Stage != Stage.Standing) return;
         _won = true;
-        if (now >= Deadline) _nextRenewal = now;
         LeadWhereWon(now, effects);
-        RenewWhereDue(now, effects);
+        Tick(now, effects);
     }
 
     /// <summary>A renewal got a response. A granted time of zero or less means that the lease no longer exists.</summary>
@@ -174,6 +184,7 @@ internal sealed record LeaseHolder
     public void Tick(MonotonicTime now, List<LeaseEffect> effects)
     {
         if (Stage is Stage.Leading && now >= Deadline) End(EndReason.DeadlinePassed, effects);
+        if (Stage is Stage.Standing && now >= StandingEnd) End(EndReason.DeadlinePassed, effects);
         if (Stage is Stage.Draining && (now >= Deadline || now >= _drainEnd)) Stage = Stage.Lost;
         RenewWhereDue(now, effects);
     }

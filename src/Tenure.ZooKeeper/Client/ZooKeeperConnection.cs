@@ -50,12 +50,14 @@ internal sealed class ZooKeeperConnection
     /// <param name="server">The server to connect to.</param>
     /// <param name="ticket">The session to continue, or a request for a new one.</param>
     /// <param name="lastZxid">The last transaction that the session has seen.</param>
+    /// <param name="closes">Whether to end the session instead. A request for a connection extends the session even if its
+    /// response is lost, so the request to close it goes along. The result is always the exception for an expired session.</param>
     /// <param name="ensemble">The timeouts and the credentials.</param>
     /// <returns>The connection, and the session as the server granted it.</returns>
     /// <exception cref="ZooKeeperException">The server could not be reached, did not respond, or reports that the
     /// session has expired.</exception>
     public static async Task<(ZooKeeperConnection Connection, SessionTicket Ticket)> OpenAsync(
-        DnsEndPoint server, SessionTicket ticket, long lastZxid, ZooKeeperEnsemble ensemble)
+        DnsEndPoint server, SessionTicket ticket, long lastZxid, bool closes, ZooKeeperEnsemble ensemble)
     {
         string name = $"{server.Host}:{server.Port}";
         if (ensemble.Closed.IsCancellationRequested) throw ZooKeeperException.Disposed(name);
@@ -92,9 +94,17 @@ internal sealed class ZooKeeperConnection
         {
             BlockingStream.Connect(socket, server, token);
             Stream stream = await ensemble.Greeting.SecureAsync(new BlockingStream(socket), server.Host, token);
-            await stream.WriteAsync(ticket.ToConnectRequest(lastZxid), token);
+            byte[] request = ticket.ToConnectRequest(lastZxid);
+            if (closes) request = [.. request, .. ZooKeeperRequest.CloseSession.ToFrame(xid: 1)];
+            await stream.WriteAsync(request, token);
             SessionTicket granted = SessionTicket.FromConnectResponse(await FrameReader.ReadAsync(stream, token))
                 ?? throw ZooKeeperException.Expired(name, ticket);
+            if (closes)
+            {
+                await FrameReader.ReadAsync(stream, token);
+                throw ZooKeeperException.Expired(name, ticket);
+            }
+
             await ensemble.Greeting.IntroduceAsync(stream, name, token);
             return (stream, granted);
         }

@@ -87,8 +87,18 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
         lock (_gate) connecting = _connecting;
         if (connecting is null) return;
         _isClosing = true;
-        await connecting.WaitAsync(cancellationToken).SuppressThrowing();
-        if (_ticket.Id != 0 && !_isExpired) await CallAsync(ZooKeeperRequest.CloseSession, cancellationToken, ZooKeeperCode.SessionExpired);
+        if (_ticket.Id == 0) await connecting.WaitAsync(cancellationToken).SuppressThrowing();
+        if (_ticket.Id == 0 || _isExpired) return;
+        try
+        {
+            if (connecting is { IsCompletedSuccessfully: true, Result.IsOpen: true })
+                await CallAsync(ZooKeeperRequest.CloseSession, cancellationToken);
+            else await ensemble.Runtime.Run(ReconnectAsync).WaitAsync(cancellationToken); // An earlier attempt may hang.
+        }
+        catch (ZooKeeperException exception) when (exception.Code == ZooKeeperCode.SessionExpired)
+        {
+            // The session has ended, now or before.
+        }
     }
 
     /// <summary>
@@ -133,10 +143,11 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
         DnsEndPoint server = ensemble.Servers[index];
         MonotonicTime opened = ensemble.Clock.Now;
         if (_ticket.Id != 0 && opened - new MonotonicTime(Interlocked.Read(ref _lastContact)) > _ticket.Timeout) _isGivenUp = true;
-        if (_isExpired || (_isGivenUp && !_isClosing)) throw ZooKeeperException.Expired($"{server.Host}:{server.Port}", _ticket);
+        bool closes = _isClosing && _ticket.Id != 0;
+        if (_isExpired || (_isGivenUp && !closes)) throw ZooKeeperException.Expired($"{server.Host}:{server.Port}", _ticket);
         try
         {
-            (ZooKeeperConnection connection, _ticket) = await ZooKeeperConnection.OpenAsync(server, _ticket, _lastZxid, ensemble);
+            (ZooKeeperConnection connection, _ticket) = await ZooKeeperConnection.OpenAsync(server, _ticket, _lastZxid, closes, ensemble);
             ensemble.Allowance.Succeeded(ensemble.Clock.Now - opened);
             Interlocked.Exchange(ref _openedAt, opened.Ticks);
             Interlocked.Exchange(ref _lastContact, opened.Ticks);

@@ -204,12 +204,11 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void A_candidate_whose_turn_comes_after_its_deadline_renews_before_it_leads()
+    public void A_candidate_whose_grant_comes_after_its_deadline_renews_once_before_it_leads()
     {
         _holder.Campaign(_effects);
-        _holder.Granted(First, At(0), Full, At(0.1), _effects);
         Taken();
-        RenewAt(9);
+        _holder.Granted(First, At(0), Full, At(9.9), _effects);
         _holder.Won(First, At(9.9), _effects);
         Taken().ShouldBe([new SendRenewal(First, At(9.9))]);
         _holder.Stage.ShouldBe(Stage.Standing);
@@ -217,6 +216,24 @@ public sealed class LeaseHolderTests
         _holder.Renewed(First, At(9.9), Full, At(10), _effects);
 
         Taken().ShouldBe([new Lead(First, At(9.9) + Terms.Validity(Full))]);
+    }
+
+    [Fact]
+    public void A_waiting_candidate_without_responses_gives_up_at_its_deadline_and_renews_no_more()
+    {
+        _holder.Campaign(_effects);
+        _holder.Granted(First, At(0), Full, At(0.1), _effects);
+        Taken();
+        RenewAt(3.4);
+        _holder.Renewed(First, At(3.4), Full, At(3.5), _effects);
+        RenewAt(7);
+        RenewAt(12);
+        _holder.NextDeadline.ShouldBe(At(3.4) + Terms.Validity(Full));
+
+        _holder.Tick(_holder.NextDeadline, _effects);
+
+        Taken().ShouldBe([new CampaignEnded(First, EndReason.DeadlinePassed), new Release(First)]);
+        _holder.NextDeadline.ShouldBe(MonotonicTime.Never);
     }
 
     [Fact]

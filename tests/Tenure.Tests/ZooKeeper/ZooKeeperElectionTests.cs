@@ -10,6 +10,9 @@ public sealed class ZooKeeperElectionTests(ZooKeeperElectionTests.SharedServer s
 {
     protected override int Losses => TestRun.Choose(30, base.Losses);
 
+    /// <summary>Each attempt to reconnect extends a session, and they are up to seven seconds apart.</summary>
+    protected override TimeSpan OneWayLease => TimeSpan.FromSeconds(10);
+
     private ElectionPaths Paths => new("", Election);
 
     protected override async Task<IRemoteCoordinator> SharedAsync() => await shared.CoordinatorAsync();
