@@ -24,13 +24,13 @@ internal sealed class ConsulAgents : IDisposable
         _tls = new ReloadingTls(options.TlsFiles);
         _credentials = new ConsulCredentials(options.Token, options.UserName, options.Password, _tls.Current);
         _all = Connect();
-        Allowance = new ConnectAllowance(options.AttemptTimeout, _all.Length, time);
+        Timeouts = new AttemptTimeouts(options.AttemptTimeout, isFixed: options.GivenAttemptTimeout is not null, () => _all.Length, time);
     }
 
     /// <summary>Each change of the credentials replaces the agents, in the same order.</summary>
     public IReadOnlyList<ConsulAgent> All => _all;
 
-    public ConnectAllowance Allowance { get; }
+    public AttemptTimeouts Timeouts { get; }
 
     /// <summary>The index at which a new candidate begins, so that it does not try a failed agent first.</summary>
     public int LastResponder { get; set; }

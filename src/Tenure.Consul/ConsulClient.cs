@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Tenure.Connections;
 
 namespace Tenure.Consul;
 
@@ -19,6 +18,7 @@ internal sealed class ConsulClient : IDisposable
     private readonly ConsulErrors[] _failures;
     private readonly CancellationTokenSource _closing = new();
     private readonly ElectionRuntime _runtime;
+    private readonly TimeSpan _lease;
     private int _current;
 
     /// <param name="options">Valid options.</param>
@@ -31,9 +31,11 @@ internal sealed class ConsulClient : IDisposable
         _current = _agents.LastResponder;
         _failures = [.. _agents.All.Select(agent => new ConsulErrors($"{agent.Address}", key, options.KeyPrefix))];
         _runtime = context.Runtime;
+        _lease = context.Options.LeaseDuration;
+        Timeouts.Follow(_lease);
     }
 
-    public ConnectAllowance Allowance => _agents.Allowance;
+    public AttemptTimeouts Timeouts => _agents.Timeouts;
 
     /// <summary>Creates the error messages about the agent that gets the next request.</summary>
     public ConsulErrors Errors => _failures[Volatile.Read(ref _current)];
@@ -108,7 +110,8 @@ internal sealed class ConsulClient : IDisposable
         using HttpRequestMessage message = new(request.Method, agent.At(request.Path));
         if (request.Json is { } json)
             message.Content = new ByteArrayContent(json) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
-        TimeSpan within = request.Wait + Allowance.Timeout;
+        TimeSpan timeout = request.IsRenewal ? Timeouts.ForRenewal(_lease, Timeouts.ForAttempt) : Timeouts.ForAttempt;
+        TimeSpan within = request.Wait + timeout;
         long sent = _runtime.Time.GetTimestamp();
         using CancellationTokenSource late = new(within, _runtime.Time);
         using CancellationTokenSource any = CancellationTokenSource.CreateLinkedTokenSource(late.Token, _closing.Token, cancellationToken);
@@ -116,7 +119,7 @@ internal sealed class ConsulClient : IDisposable
         {
             using HttpResponseMessage response = await agent.SendAsync(message, any.Token);
             byte[] responseBody = await response.Content.ReadAsByteArrayAsync(any.Token);
-            Allowance.Succeeded(_runtime.Time.GetElapsedTime(sent) - request.Wait);
+            Timeouts.Responded(request.Wait == TimeSpan.Zero ? _runtime.Time.GetElapsedTime(sent) : null);
             return response.StatusCode is HttpStatusCode.OK or HttpStatusCode.NotFound or HttpStatusCode.Conflict
                 ? new ConsulResponse(response.StatusCode, Index(response), responseBody, failure)
                 : throw failure.Refused(response.StatusCode, System.Text.Encoding.UTF8.GetString(responseBody));
@@ -128,7 +131,7 @@ internal sealed class ConsulClient : IDisposable
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (late.IsCancellationRequested) Allowance.TimedOut(index);
+            if (late.IsCancellationRequested) Timeouts.TimedOut(index, timeout);
             throw _closing.IsCancellationRequested ? failure.Disposed() : failure.NoResponse(within);
         }
     }
@@ -139,5 +142,8 @@ internal sealed class ConsulClient : IDisposable
             ? index
             : null;
 
-    private sealed record Request(HttpMethod Method, string Path, byte[]? Json = null, TimeSpan Wait = default);
+    private sealed record Request(HttpMethod Method, string Path, byte[]? Json = null, TimeSpan Wait = default)
+    {
+        public bool IsRenewal => Path.StartsWith(ConsulSessions.RenewalPath, StringComparison.Ordinal);
+    }
 }

@@ -32,7 +32,7 @@ internal sealed class ConsulLeaseStore(ElectionContext context, ConsulClient cli
         _key.ReadAsync(index: 0, TimeSpan.Zero, cancellationToken);
 
     public Task<KeySnapshot> ReadAsync(CancellationToken cancellationToken) =>
-        client.Allowance.RetryAsync(() => BeginAttemptAsync(cancellationToken));
+        client.Timeouts.RetryAsync(() => BeginAttemptAsync(cancellationToken));
 
     public void ThrowIfForeign(KeySnapshot snapshot)
     {

@@ -82,9 +82,14 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
     public TimeSpan SessionTtlMin { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long the client waits for a response; by default one second. A renewal that takes longer counts as failed.
+    /// How long the client waits for a response. A renewal that takes longer counts as failed.
+    /// By default it follows the lease: it starts at one second, and grows while the backend is slow.
     /// </summary>
-    public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(1);
+    public TimeSpan AttemptTimeout
+    {
+        get => GivenAttemptTimeout ?? TimeSpan.FromSeconds(1);
+        set => GivenAttemptTimeout = value;
+    }
 
     /// <summary>
     /// How long one request may wait at Consul for a change before the client repeats it; by default ten seconds. The
@@ -92,11 +97,14 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
     /// </summary>
     public TimeSpan WaitTime { get; set; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Null unless the user has set <see cref="AttemptTimeout"/>.</summary>
+    internal TimeSpan? GivenAttemptTimeout { get; set; }
+
     internal TlsFiles TlsFiles => new(TrustedCaFile, CertificateFile, KeyFile);
 
     /// <summary>A text that is equal for two options objects that can share their connections.</summary>
     internal string Identity =>
-        string.Join('\n', [$"{AttemptTimeout}", Token, UserName, Password, $"{TlsFiles}", TlsServerName, .. Addresses]);
+        string.Join('\n', [$"{GivenAttemptTimeout}", Token, UserName, Password, $"{TlsFiles}", TlsServerName, .. Addresses]);
 
     /// <summary>Returns these options with their present credentials; null if those cannot change.</summary>
     internal Func<ConsulOptions>? Latest { get; private set; }
@@ -125,7 +133,7 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
             .MustBeBetween(TimeSpan.Zero, LongestLockDelay, $"zero and {LongestLockDelay}, which are Consul's limits"),
         Setting.Duration(SessionTtlMin, value => SessionTtlMin = value)
             .Must(time => time > TimeSpan.Zero && time <= LongestSession, $"be positive, and at most {LongestSession}"),
-        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value).MustBeAttemptTimeout(),
+        Setting.Duration(GivenAttemptTimeout, value => AttemptTimeout = value, nameof(AttemptTimeout)).MustBeAttemptTimeout(),
         Setting.Duration(WaitTime, value => WaitTime = value)
             .MustBeBetween(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10), "100 milliseconds and ten minutes"),
     ];

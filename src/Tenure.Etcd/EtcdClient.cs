@@ -20,7 +20,6 @@ internal sealed class EtcdClient : IDisposable
     /// <summary>How many times a call tries all members before it fails.</summary>
     private const int Rounds = 2;
 
-    private readonly TimeSpan _attemptTimeout;
     private readonly ElectionRuntime _runtime;
     private readonly ILogger _logger;
     private readonly EtcdMembers _members;
@@ -35,18 +34,20 @@ internal sealed class EtcdClient : IDisposable
     /// <param name="logger">Logs failed attempts.</param>
     /// <param name="reach">Creates a channel to a member that the cluster announced, or throws if that member must not
     /// be used. Null if only the given members count.</param>
+    /// <param name="isTimeoutFixed">False if the timeout may follow the lease.</param>
     public EtcdClient(
         IEnumerable<IEtcdChannel> channels,
         TimeSpan attemptTimeout,
         ElectionRuntime runtime,
         ILogger logger,
-        Func<Uri, IEtcdChannel>? reach = null)
+        Func<Uri, IEtcdChannel>? reach = null,
+        bool isTimeoutFixed = true)
     {
         _members = new EtcdMembers(channels, runtime.Random);
-        _attemptTimeout = attemptTimeout;
+        Timeouts = new AttemptTimeouts(attemptTimeout, isTimeoutFixed, () => _members.All.Count, runtime.Time);
         _runtime = runtime;
         _logger = logger;
-        _discovery = reach is null ? null : new MemberDiscovery(this, _members, reach, attemptTimeout, runtime, logger);
+        _discovery = reach is null ? null : new MemberDiscovery(this, _members, reach, runtime, logger);
     }
 
     /// <summary>Creates a client that uses the network.</summary>
@@ -59,12 +60,18 @@ internal sealed class EtcdClient : IDisposable
             : null;
         EtcdClient? client = null;
         return client = new EtcdClient(
-            options.Endpoints.Select(Named), options.AttemptTimeout, runtime, logger, options.DiscoverMembers ? OpenDiscovered : null);
+            options.Endpoints.Select(Named),
+            options.AttemptTimeout,
+            runtime,
+            logger,
+            options.DiscoverMembers ? OpenDiscovered : null,
+            isTimeoutFixed: options.GivenAttemptTimeout is not null);
 
         // A watch that ends is followed by reads. At the only member they would time out, and drop the connection of the renewals.
         NetworkChannel Reach(Uri endpoint) => new(endpoint, options.AttemptTimeout, tls?.Current, credentials, tls)
         {
             RefusesLag = () => client?._members.All.Count > 1,
+            GrownTimeout = () => client!.Timeouts.ForAttempt,
         };
 
         NetworkChannel Named(string text) => options.TryReach(text, out Uri? endpoint)
@@ -81,6 +88,8 @@ internal sealed class EtcdClient : IDisposable
                     "with a user name, only https is allowed for members that are not among the endpoints"),
                 $"etcd at {endpoint.Authority}");
     }
+
+    public AttemptTimeouts Timeouts { get; }
 
     public IEnumerable<Uri> Endpoints => _members.All.Select(channel => channel.Endpoint);
 
@@ -140,21 +149,29 @@ internal sealed class EtcdClient : IDisposable
     /// A leader of etcd renews leases in memory. Before versions 3.4.31 and 3.5.13, a leader whose disk hangs continues
     /// to do so after the others have replaced it. So a read follows, which needs a quorum. It proves that nobody had
     /// replaced the leader when it acknowledged the renewal, because the term is still the one in which the renewal began.
-    /// A later leader restarts the lease with its full duration.
+    /// A later leader restarts the lease with its full duration. That also holds for a read that begins before the acknowledgement
+    /// arrives, because the lease counts from before both requests. So on a slow cluster, the two overlap.
     /// </remarks>
     /// <param name="lease">The lease.</param>
     /// <param name="readable">A key that this user may read. The result says whether it is missing.</param>
+    /// <param name="duration">How long the lease lasts, which the timeout follows.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public async Task<(long Seconds, bool IsKeyMissing)> KeepAliveAsync(
-        long lease, ByteString readable, CancellationToken cancellationToken)
+        long lease, ByteString readable, TimeSpan duration, CancellationToken cancellationToken)
     {
         IEtcdChannel member = _members.Current;
-        LeaseKeepAliveResponse renewed = await AttemptAsync(
-            EtcdMethods.LeaseKeepAlive, new LeaseKeepAliveRequest { ID = lease }, LeaseKeepAliveResponse.Parser, member, cancellationToken);
+        TimeSpan timeout = Timeouts.ForRenewal(duration, Timeouts.ForRequest);
+        LeaseKeepAliveRequest request = new() { ID = lease };
+        Task<LeaseKeepAliveResponse> renewal =
+            AttemptAsync(EtcdMethods.LeaseKeepAlive, request, LeaseKeepAliveResponse.Parser, member, timeout, cancellationToken);
+        await renewal.WaitAsync(timeout.AtMost(duration) / 8, _runtime.LimitTime, cancellationToken).SuppressThrowing();
+        Task<RangeResponse>? overlapping = renewal.IsCompleted ? null : CountAsync(readable, member, timeout, cancellationToken);
+        if (overlapping is not null) _ = _runtime.Run(async () => await overlapping.SuppressThrowing()); // Nobody may await it.
+        LeaseKeepAliveResponse renewed = await renewal;
         if (renewed.TTL <= 0) return default;
 
         EndWatchesElsewhere();
-        RangeResponse confirmed = await CountAsync(readable, member, cancellationToken);
+        RangeResponse confirmed = await (overlapping ?? CountAsync(readable, member, timeout, cancellationToken));
         return confirmed.Header.RaftTerm == renewed.Header.RaftTerm
             ? (renewed.TTL, confirmed.Count == 0)
             : throw new EtcdException(
@@ -220,12 +237,12 @@ internal sealed class EtcdClient : IDisposable
     /// its watches are late. A count with a limit waits for the member's own log. If that times out, the watches end, and the
     /// client goes on to the next member. Meanwhile a plain count saves the renewal, because the next member may be down.
     /// </summary>
-    private async Task<RangeResponse> CountAsync(ByteString key, IEtcdChannel member, CancellationToken cancellationToken)
+    private async Task<RangeResponse> CountAsync(ByteString key, IEtcdChannel member, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (_members.All.Count == 1) return await SendAsync(limit: 0);
 
         Task<RangeResponse> own = SendAsync(limit: 1);
-        await own.WaitAsync(_attemptTimeout / 2, _runtime.LimitTime, cancellationToken).SuppressThrowing();
+        await own.WaitAsync(Timeouts.Usual.AtMost(timeout) / 2, _runtime.LimitTime, cancellationToken).SuppressThrowing();
         if (own.IsCompleted) return await own;
 
         Task<RangeResponse> plain = SendAsync(limit: 0);
@@ -235,19 +252,19 @@ internal sealed class EtcdClient : IDisposable
         Task<RangeResponse> SendAsync(long limit)
         {
             RangeRequest count = new() { Key = key, CountOnly = true, Limit = limit };
-            return AttemptAsync(EtcdMethods.Range, count, RangeResponse.Parser, member, cancellationToken);
+            return AttemptAsync(EtcdMethods.Range, count, RangeResponse.Parser, member, timeout, cancellationToken);
         }
     }
 
     private async Task<T> CallAsync<T>(string method, IMessage request, MessageParser<T> parser, CancellationToken cancellationToken)
         where T : IMessage<T>
     {
-        Backoff backoff = new(_attemptTimeout, _runtime);
+        Backoff backoff = new(Timeouts.Usual, _runtime);
         for (int attempts = Rounds * _members.All.Count; ; attempts--)
         {
             try
             {
-                return await AttemptAsync(method, request, parser, _members.Current, cancellationToken);
+                return await AttemptAsync(method, request, parser, _members.Current, Timeouts.ForRequest, cancellationToken);
             }
             catch (EtcdException exception) when (exception.IsTransient && attempts > 1)
             {
@@ -264,7 +281,7 @@ internal sealed class EtcdClient : IDisposable
         {
             try
             {
-                return await AttemptAsync(method, request, parser, _members.Current, cancellationToken);
+                return await AttemptAsync(method, request, parser, _members.Current, Timeouts.ForRequest, cancellationToken);
             }
             catch (EtcdException exception) when (attempts > 1
                 && exception.Status.Message.StartsWith(EtcdErrors.MemberUnavailable.Message, StringComparison.Ordinal))
@@ -275,13 +292,15 @@ internal sealed class EtcdClient : IDisposable
     }
 
     private async Task<T> AttemptAsync<T>(
-        string method, IMessage request, MessageParser<T> parser, IEtcdChannel channel, CancellationToken cancellationToken)
+        string method, IMessage request, MessageParser<T> parser, IEtcdChannel channel, TimeSpan timeout, CancellationToken cancellationToken)
         where T : IMessage<T>
     {
-        using TimeoutScope timeout = _runtime.StartTimeout(_attemptTimeout, cancellationToken);
+        using TimeoutScope attempt = _runtime.StartTimeout(timeout, cancellationToken);
+        long sent = _runtime.Time.GetTimestamp();
         try
         {
-            T response = await channel.CallAsync(method, request, parser, _attemptTimeout, timeout.Token);
+            T response = await channel.CallAsync(method, request, parser, timeout, attempt.Token);
+            Timeouts.Responded(_runtime.Time.GetElapsedTime(sent));
             _discovery?.BeginWhereDue();
             return response;
         }
@@ -289,14 +308,16 @@ internal sealed class EtcdClient : IDisposable
         {
             // The server accepts requests but does not respond, so no other caller should wait on this connection.
             channel.Reset();
+            Timeouts.TimedOut(channel, timeout);
             EtcdException failed = new(
-                new GrpcStatus(GrpcStatusCode.DeadlineExceeded, $"no response within {_attemptTimeout.TotalMilliseconds:0} ms"),
+                new GrpcStatus(GrpcStatusCode.DeadlineExceeded, $"no response within {timeout.TotalMilliseconds:0} ms"),
                 channel.Name);
             GoOnFrom(channel, method, failed);
             throw failed;
         }
         catch (EtcdException exception)
         {
+            if (exception.Status.Code == GrpcStatusCode.DeadlineExceeded) Timeouts.TimedOut(channel, timeout);
             GoOnFrom(channel, method, exception);
             throw;
         }

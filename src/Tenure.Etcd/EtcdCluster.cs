@@ -51,8 +51,11 @@ public sealed class EtcdCluster : IDisposable
 
     /// <summary>Creates a candidate on this cluster. Its requests use the cluster's clock and log.</summary>
     /// <param name="owned">An object that is disposed of together with the candidate, such as these connections.</param>
-    internal EtcdElectionBackend Candidate(string election, LeaderElectionOptions options, IDisposable? owned = null) =>
-        new(new ElectionContext(election, options, _runtime, _logger), _client, _leases, owned);
+    internal EtcdElectionBackend Candidate(string election, LeaderElectionOptions options, IDisposable? owned = null)
+    {
+        _client.Timeouts.Follow(options.LeaseDuration);
+        return new(new ElectionContext(election, options, _runtime, _logger), _client, _leases, owned);
+    }
 
     /// <summary>Creates an election on this cluster. The caller has checked the name and the options.</summary>
     internal LeaderElection CreateElection(string name, LeaderElectionOptions options) =>

@@ -52,10 +52,14 @@ internal sealed class EtcdElectionSession(ElectionContext context, EtcdClient cl
     /// </summary>
     public async Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken)
     {
-        LeaseGrant grant = await share.KeepAsync(cancellationToken);
-        if (!_hasWon || !(IsEvictable || share.WasKeyMissing)) return grant;
-        RangeResponse own = await client.RangeAsync(new RangeRequest { Key = share.Key, CountOnly = true }, cancellationToken);
-        return own.Count > 0 ? grant : TimeSpan.Zero;
+        Task<LeaseGrant> kept = share.KeepAsync(cancellationToken);
+        // On a slow cluster, a lease has no time for one request after the other.
+        Task<RangeResponse>? counted = _hasWon && IsEvictable ? CountAsync() : null;
+        await Task.WhenAll(kept, counted ?? Task.CompletedTask);
+        if (_hasWon && share.WasKeyMissing) counted = CountAsync();
+        return counted is null || (await counted).Count > 0 ? await kept : TimeSpan.Zero;
+
+        Task<RangeResponse> CountAsync() => client.RangeAsync(new RangeRequest { Key = share.Key, CountOnly = true }, cancellationToken);
     }
 
     public Task WaitForRemovalAsync(CancellationToken cancellationToken)

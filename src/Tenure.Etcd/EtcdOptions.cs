@@ -14,10 +14,14 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
     public IList<string> Endpoints { get; } = [];
 
     /// <summary>
-    /// How long the client waits for one member before it tries the next; by default one second. A renewal that takes
-    /// longer counts as failed.
+    /// How long the client waits for one member before it tries the next. A renewal that takes longer counts as failed.
+    /// By default it follows the lease: it starts at one second, and grows while the backend is slow.
     /// </summary>
-    public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(1);
+    public TimeSpan AttemptTimeout
+    {
+        get => GivenAttemptTimeout ?? TimeSpan.FromSeconds(1);
+        set => GivenAttemptTimeout = value;
+    }
 
     /// <summary>
     /// Whether the client also uses members that the cluster announces but that are not among the
@@ -44,10 +48,13 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
     /// <summary>A PEM file with the key of <see cref="CertificateFile"/>.</summary>
     public string? KeyFile { get; set; }
 
+    /// <summary>Null unless the user has set <see cref="AttemptTimeout"/>.</summary>
+    internal TimeSpan? GivenAttemptTimeout { get; set; }
+
     /// <summary>A text that is equal for two options objects that describe the same cluster and client.</summary>
     internal string Identity => string.Join(
         '\n',
-        [AttemptTimeout.ToString(), DiscoverMembers.ToString(), UserName, Password, TrustedCaFile, CertificateFile, KeyFile, .. Endpoints]);
+        [$"{GivenAttemptTimeout}", $"{DiscoverMembers}", UserName, Password, TrustedCaFile, CertificateFile, KeyFile, .. Endpoints]);
 
     internal TlsFiles TlsFiles => new(TrustedCaFile, CertificateFile, KeyFile);
 
@@ -59,8 +66,8 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.List(Endpoints).CheckMany(EndpointProblems),
-        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value).Must(
-            time => time > TimeSpan.Zero && time < OptionRules.OneDay,
+        Setting.Duration(GivenAttemptTimeout, value => AttemptTimeout = value, nameof(AttemptTimeout)).Must(
+            time => time is null || (time > TimeSpan.Zero && time < OptionRules.OneDay),
             "be positive and shorter than a day; for one second write 00:00:01, not 1"),
         Setting.Switch(DiscoverMembers, value => DiscoverMembers = value),
         Setting.Text(UserName, value => UserName = value),

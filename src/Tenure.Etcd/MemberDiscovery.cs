@@ -26,7 +26,6 @@ internal sealed class MemberDiscovery : IDisposable
     private readonly EtcdClient _client;
     private readonly EtcdMembers _members;
     private readonly Func<Uri, IEtcdChannel> _reach;
-    private readonly TimeSpan _attemptTimeout;
     private readonly ElectionRuntime _runtime;
     private readonly ILogger _logger;
     private readonly ITimer _again;
@@ -39,14 +38,12 @@ internal sealed class MemberDiscovery : IDisposable
         EtcdClient client,
         EtcdMembers members,
         Func<Uri, IEtcdChannel> reach,
-        TimeSpan attemptTimeout,
         ElectionRuntime runtime,
         ILogger logger)
     {
         _client = client;
         _members = members;
         _reach = reach;
-        _attemptTimeout = attemptTimeout;
         _runtime = runtime;
         _logger = logger;
         _again = runtime.Time.CreateTimer(_ => BeginAnew(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -137,13 +134,14 @@ internal sealed class MemberDiscovery : IDisposable
     /// so.</exception>
     private async Task ProveAsync(IEtcdChannel channel)
     {
-        using CancellationTokenSource late = new(_attemptTimeout, _runtime.Time);
+        TimeSpan timeout = _client.Timeouts.ForRequest;
+        using CancellationTokenSource late = new(timeout, _runtime.Time);
         string failure = "it does not know the test lease of this cluster";
         try
         {
             Proof proof = _proof!;
             LeaseTimeToLiveResponse announced = await channel.CallAsync(
-                EtcdMethods.LeaseTimeToLive, proof.Question, LeaseTimeToLiveResponse.Parser, _attemptTimeout, late.Token);
+                EtcdMethods.LeaseTimeToLive, proof.Question, LeaseTimeToLiveResponse.Parser, timeout, late.Token);
             if (proof.IsGivenBy(announced)) return;
         }
         catch (OperationCanceledException)

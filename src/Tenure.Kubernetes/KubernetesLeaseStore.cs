@@ -33,7 +33,7 @@ internal sealed class KubernetesLeaseStore : ILeaseStore<LeaseSnapshot>
     public Task<LeaseSnapshot> BeginAttemptAsync(CancellationToken cancellationToken) => GetAsync(cancellationToken);
 
     public Task<LeaseSnapshot> ReadAsync(CancellationToken cancellationToken) =>
-        _client.Allowance.RetryAsync(() => GetAsync(cancellationToken));
+        _client.Timeouts.RetryAsync(() => GetAsync(cancellationToken));
 
     public ILeaseWatch<LeaseSnapshot> CreateWatch() => new LeaseWatch(_context, _leases, _observation, _pollInterval);
 

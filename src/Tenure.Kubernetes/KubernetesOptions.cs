@@ -31,15 +31,23 @@ public sealed class KubernetesOptions : IServiceOptions
     public string? LeaseName { get; set; }
 
     /// <summary>
-    /// How long the client waits for a response; by default two seconds. A renewal that takes longer counts as failed.
+    /// How long the client waits for a response. A renewal that takes longer counts as failed.
+    /// By default it follows the lease: it starts at two seconds, and grows while the backend is slow.
     /// </summary>
-    public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(2);
+    public TimeSpan AttemptTimeout
+    {
+        get => GivenAttemptTimeout ?? TimeSpan.FromSeconds(2);
+        set => GivenAttemptTimeout = value;
+    }
 
     /// <summary>
     /// How often waiting candidates read the Lease if they cannot watch it; by default every two seconds. Each pause is
     /// random, between half of this time and all of it.
     /// </summary>
     public TimeSpan PollInterval { get; set; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>Null unless the user has set <see cref="AttemptTimeout"/>.</summary>
+    internal TimeSpan? GivenAttemptTimeout { get; set; }
 
     string IServiceOptions.Service => "Kubernetes";
 
@@ -51,7 +59,7 @@ public sealed class KubernetesOptions : IServiceOptions
             .Check(name => name is null ? null : ObjectNames.LabelProblem(name)),
         Setting.Text(LeaseName, value => LeaseName = value)
             .Check(name => name is null ? null : ObjectNames.SubdomainProblem(name)),
-        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value).MustBeAttemptTimeout(),
+        Setting.Duration(GivenAttemptTimeout, value => AttemptTimeout = value, nameof(AttemptTimeout)).MustBeAttemptTimeout(),
         Setting.Duration(PollInterval, value => PollInterval = value).MustBePollInterval(),
     ];
 

@@ -11,6 +11,7 @@ internal sealed class ClientSettings
         NpgsqlConnectionStringBuilder parsed = new(text);
         Place = $"PostgreSQL at {ConnectionText.Place(parsed)}";
         ConnectTimeout = parsed.Timeout == 0 ? TimeSpan.MaxValue : TimeSpan.FromSeconds(parsed.Timeout);
+        Timeouts = new(options.AttemptTimeout, isFixed: options.GivenAttemptTimeout is not null, () => 1, context.Runtime.Time);
         FollowsSearchPath = options.FollowsSearchPath;
         Table = new ElectionTable(options.Schema, options.Table, options.FenceTable, options.AttemptTimeout);
 
@@ -26,6 +27,8 @@ internal sealed class ClientSettings
     public string Place { get; }
 
     public TimeSpan ConnectTimeout { get; }
+
+    public AttemptTimeouts Timeouts { get; }
 
     /// <inheritdoc cref="PostgresOptions.FollowsSearchPath"/>
     public bool FollowsSearchPath { get; }

@@ -26,13 +26,13 @@ internal sealed class ElectionClient : IDisposable
         _createsTable = options.CreateTable;
         _seen = SeenTables.Of(context);
         _context = context;
-        AttemptTimeout = options.AttemptTimeout;
+        Timeouts = Settings.Timeouts.Follow(context.Options.LeaseDuration);
         _shared = SharedConnections.Join(options, this);
     }
 
     public ClientSettings Settings { get; }
 
-    public TimeSpan AttemptTimeout { get; }
+    public AttemptTimeouts Timeouts { get; }
 
     public AdmissionQueue Admission => _shared.Admission;
 
@@ -51,7 +51,7 @@ internal sealed class ElectionClient : IDisposable
         Statement statement, string[] values, Func<NpgsqlDataReader, object> read, CancellationToken cancellationToken) =>
         new PostgresRequest(statement, values, read)
         {
-            Timeout = AttemptTimeout,
+            Timeout = Timeouts.ForRequest,
             QueueTimeout = Settings.ConnectTimeout,
             Sender = _context,
             CancellationToken = cancellationToken,
@@ -68,6 +68,7 @@ internal sealed class ElectionClient : IDisposable
         try
         {
             object? result = await _shared.Pool.ExecuteAsync(request);
+            Timeouts.Responded(request.Waited);
             if (!HasSeen(table) && request.Statement.Text.Contains(table.QuotedName, StringComparison.Ordinal)) _seen[table.Name] = null;
             return result;
         }
@@ -82,6 +83,7 @@ internal sealed class ElectionClient : IDisposable
         }
         catch (Exception exception) when (exception is not OperationCanceledException || !request.CancellationToken.IsCancellationRequested)
         {
+            if (exception is TimeoutException) Timeouts.TimedOut(server: 0, request.Timeout);
             throw Errors(table).Of(exception);
         }
     }
@@ -89,7 +91,7 @@ internal sealed class ElectionClient : IDisposable
     /// <summary>Waits for a locked row: see <see cref="ConnectionPool.RepeatWhileSkippedAsync"/>.</summary>
     public async Task<object?> ExecuteWhenFreeAsync(PostgresTable table, Func<Request> create, CancellationToken cancellationToken)
     {
-        object? result = await _shared.Pool.RepeatWhileSkippedAsync(() => ExecuteAsync(table, create()), AttemptTimeout, cancellationToken);
+        object? result = await _shared.Pool.RepeatWhileSkippedAsync(() => ExecuteAsync(table, create()), Timeouts.Usual, cancellationToken);
         return result == Request.Skipped ? throw Errors(table).Locked() : result;
     }
 

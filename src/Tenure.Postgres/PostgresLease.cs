@@ -51,8 +51,11 @@ internal sealed class PostgresLease(ElectionContext context, Guid id, PostgresLe
     public Task WaitAsStandbyAsync(ElectionRow snapshot, CancellationToken cancellationToken) =>
         snapshot is { IsFree: true, IsUsable: false } ? throw store.Errors.Unusable(context.Name, snapshot) : Task.CompletedTask;
 
-    public Task<bool> RenewAsync(CancellationToken cancellationToken) =>
-        ChangeAsync(store.Locator.Table.Renew, _duration, queueTimeout: null, cancellationToken);
+    public Task<bool> RenewAsync(CancellationToken cancellationToken) => ChangeAsync(
+        store.Locator.Table.Renew,
+        _duration,
+        request => request.Timeout = client.Timeouts.ForRenewal(context.Options.LeaseDuration, request.Timeout),
+        cancellationToken);
 
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
@@ -70,7 +73,7 @@ internal sealed class PostgresLease(ElectionContext context, Guid id, PostgresLe
 
     /// <summary>Ends the lease. It waits only briefly for a connection, so that an absent server does not delay a shutdown.</summary>
     public Task FreeAsync(CancellationToken cancellationToken) =>
-        ChangeAsync(store.Locator.Table.Free, store.Channel, client.AttemptTimeout, cancellationToken);
+        ChangeAsync(store.Locator.Table.Free, store.Channel, request => request.QueueTimeout = request.Timeout, cancellationToken);
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 
@@ -105,7 +108,7 @@ internal sealed class PostgresLease(ElectionContext context, Guid id, PostgresLe
     }
 
     /// <summary>Returns whether the lease still existed.</summary>
-    private async Task<bool> ChangeAsync(Statement statement, string argument, TimeSpan? queueTimeout, CancellationToken cancellationToken)
+    private async Task<bool> ChangeAsync(Statement statement, string argument, Action<Request> limit, CancellationToken cancellationToken)
     {
         return await client.ExecuteWhenFreeAsync(store.Locator.Table, CreateRequest, cancellationToken) is true;
 
@@ -113,7 +116,7 @@ internal sealed class PostgresLease(ElectionContext context, Guid id, PostgresLe
         {
             Request request = client.NewRequest(
                 statement, [context.Name, id.ToString(), argument], row => row.GetBoolean(1) ? true : Request.Skipped, cancellationToken);
-            request.QueueTimeout = queueTimeout ?? request.QueueTimeout;
+            limit(request);
             return request;
         }
     }

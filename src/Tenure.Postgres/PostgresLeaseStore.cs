@@ -24,6 +24,9 @@ internal sealed class PostgresLeaseStore(ElectionContext context, ElectionClient
 
     public bool BatchesRequests => true;
 
+    /// <summary>An absent server must not hold up a shutdown for several timeouts.</summary>
+    public TimeSpan ReleaseTime => client.Timeouts.Usual * 3;
+
     public IServerProbe Server => new ServerProbe(client, postgres);
 
     public AdmissionQueue Admission => client.Admission;

@@ -59,16 +59,24 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
     public string? FenceTable { get; set; }
 
     /// <summary>
-    /// How long the client waits for the response to a statement; by default one second. A renewal that takes longer
-    /// counts as failed. Connecting has its own limit: <c>Timeout</c> in the connection string.
+    /// How long the client waits for the response to a statement. A renewal that takes longer counts as failed.
+    /// By default it follows the lease: it starts at one second, and grows while the backend is slow.
+    /// Connecting has its own limit: <c>Timeout</c> in the connection string.
     /// </summary>
-    public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(1);
+    public TimeSpan AttemptTimeout
+    {
+        get => GivenAttemptTimeout ?? TimeSpan.FromSeconds(1);
+        set => GivenAttemptTimeout = value;
+    }
 
     /// <summary>
     /// How often waiting candidates and observers read the row if they get no notification; by default every two
     /// seconds. The elections of a process read their rows together.
     /// </summary>
     public TimeSpan PollInterval { get; set; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>Null unless the user has set <see cref="AttemptTimeout"/>.</summary>
+    internal TimeSpan? GivenAttemptTimeout { get; set; }
 
     /// <summary>
     /// Whether <see cref="ConnectionString"/> was assigned, even if to null. A value that is missing by mistake must be an
@@ -105,7 +113,7 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
         Setting.Switch(CreateTable, value => CreateTable = value),
         Setting.Text(FenceTable, value => FenceTable = value)
             .Must(name => name is null || Tenure.FenceTable.IsName(name), "be table or schema.table, with letters, digits and _"),
-        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value).MustBeAttemptTimeout(),
+        Setting.Duration(GivenAttemptTimeout, value => AttemptTimeout = value, nameof(AttemptTimeout)).MustBeAttemptTimeout(),
         Setting.Duration(PollInterval, value => PollInterval = value).MustBePollInterval(),
     ];
 

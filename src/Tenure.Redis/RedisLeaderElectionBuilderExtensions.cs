@@ -102,7 +102,7 @@ public static class RedisLeaderElectionBuilderExtensions
         {
             RedisElectionOptions redis = services.OptionsOf<RedisElectionOptions>(name);
             records.PollInterval = redis.PollInterval;
-            records.AttemptTimeout = redis.AttemptTimeout;
+            records.GivenAttemptTimeout = redis.GivenAttemptTimeout;
             records.WaitIfMissing = redis.WaitIfMissing;
         });
         return builder.UseRecords((services, record) =>

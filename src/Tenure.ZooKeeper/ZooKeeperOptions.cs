@@ -13,10 +13,14 @@ public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<Zoo
     public string ConnectString { get; set; } = "";
 
     /// <summary>
-    /// How long the client waits for one server before it tries the next; by default one second, and never longer than
-    /// a third of the lease.
+    /// How long the client waits for one server before it tries the next. A value above a third of the lease counts as that.
+    /// By default it follows the lease: it starts at one second, and grows while the backend is slow.
     /// </summary>
-    public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(1);
+    public TimeSpan AttemptTimeout
+    {
+        get => GivenAttemptTimeout ?? TimeSpan.FromSeconds(1);
+        set => GivenAttemptTimeout = value;
+    }
 
     /// <summary>The scheme of <see cref="AuthData"/>; by default <c>digest</c>, which is a user and a password.</summary>
     public string AuthScheme { get; set; } = "digest";
@@ -48,6 +52,9 @@ public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<Zoo
     /// <summary>A PEM file with the key of <see cref="CertificateFile"/>.</summary>
     public string? KeyFile { get; set; }
 
+    /// <summary>Null unless the user has set <see cref="AttemptTimeout"/>.</summary>
+    internal TimeSpan? GivenAttemptTimeout { get; set; }
+
     internal TlsFiles TlsFiles => new(TrustedCaFile, CertificateFile, KeyFile);
 
     /// <summary>Returns these options with their present credentials; null if those cannot change.</summary>
@@ -58,7 +65,7 @@ public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<Zoo
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.Text(ConnectString, value => ConnectString = value).Check(ConnectStringProblem),
-        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value)
+        Setting.Duration(GivenAttemptTimeout, value => AttemptTimeout = value, nameof(AttemptTimeout))
             .MustBePositive().MustBeShorterThanADay("for one second write 00:00:01, not 1"),
         Setting.Text(AuthScheme, value => AuthScheme = value).Check(SchemeProblem),
         Setting.Text(AuthData, value => AuthData = value),

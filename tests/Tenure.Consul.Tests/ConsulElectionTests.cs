@@ -1,4 +1,5 @@
 using Tenure.Contract;
+using Tenure.Testing.Elections;
 
 namespace Tenure.Consul.Tests;
 
@@ -19,4 +20,17 @@ public sealed class ConsulElectionTests(SharedConsul shared) : RemoteElectionCon
     protected override async Task<IRemoteCoordinator> SharedAsync() => new ConsulCoordinator(await shared.Server);
 
     protected override async Task<IRemoteCoordinator> StartAsync() => new ConsulCoordinator(await ConsulServer.StartAsync());
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Category", "Long")]
+    public async Task A_leader_keeps_its_lease_while_responses_take_a_third_of_it(bool isSlowFromStart) =>
+        await SlowBackend.KeepsItsLeaderAsync(await SharedAsync(), isSlowFromStart);
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task A_leader_keeps_its_lease_if_one_server_of_three_falls_silent() =>
+        await SlowBackend.SurvivesSilentServerAsync((await SharedAsync()).Port, (election, servers) =>
+            LeaderElection.CreateConsul(election, new() { Addresses = { servers[0], servers[1], servers[2] } }));
 }

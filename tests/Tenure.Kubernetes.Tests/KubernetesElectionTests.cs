@@ -1,5 +1,6 @@
 using Tenure.Contract;
 using Tenure.Kubernetes.Tests.Servers;
+using Tenure.Testing.Elections;
 
 namespace Tenure.Kubernetes.Tests;
 
@@ -16,4 +17,11 @@ public sealed class KubernetesElectionTests(SharedApiServer shared) : RemoteElec
     protected override async Task<IRemoteCoordinator> SharedAsync() => new KubernetesCoordinator(await shared.Server);
 
     protected override async Task<IRemoteCoordinator> StartAsync() => new KubernetesCoordinator(await ApiServer.StartAsync());
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Category", "Long")]
+    public async Task A_leader_keeps_its_lease_while_responses_take_a_third_of_it(bool isSlowFromStart) =>
+        await SlowBackend.KeepsItsLeaderAsync(await SharedAsync(), isSlowFromStart);
 }

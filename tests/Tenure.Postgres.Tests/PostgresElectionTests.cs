@@ -1,4 +1,5 @@
 using Tenure.Contract;
+using Tenure.Testing.Elections;
 
 namespace Tenure.Postgres.Tests;
 
@@ -12,4 +13,11 @@ public sealed class PostgresElectionTests(SharedPostgres shared) : RemoteElectio
         (postgres.PollInterval, postgres.AttemptTimeout) = (TimeSpan.FromMinutes(10), TimeSpan.FromSeconds(10)));
 
     protected override async Task<IRemoteCoordinator> StartAsync() => new PostgresCoordinator(await PostgresServer.StartAsync());
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Category", "Long")]
+    public async Task A_leader_keeps_its_lease_while_responses_take_a_third_of_it(bool isSlowFromStart) =>
+        await SlowBackend.KeepsItsLeaderAsync(new PostgresCoordinator(await shared.Server), isSlowFromStart);
 }

@@ -1,4 +1,5 @@
 using Tenure.Contract;
+using Tenure.Testing.Elections;
 
 namespace Tenure.Redis.Tests;
 
@@ -21,6 +22,13 @@ public abstract class DeploymentContract(SharedDeployment shared)
     protected override async Task<IRemoteCoordinator> SharedAsync() => CoordinatorOf(await shared.GetAsync(DeployAsync), PollInterval);
 
     protected override async Task<IRemoteCoordinator> StartAsync() => CoordinatorOf(await DeployAsync(), TimeSpan.FromSeconds(1));
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Category", "Long")]
+    public async Task A_leader_keeps_its_lease_while_responses_take_a_third_of_it(bool isSlowFromStart) =>
+        await SlowBackend.KeepsItsLeaderAsync(await SharedAsync(), isSlowFromStart);
 
     /// <summary>The tests pass only if the notifications work.</summary>
     private static TimeSpan PollInterval => TimeSpan.FromMinutes(10);

@@ -35,12 +35,8 @@ internal sealed class EtcdService(Option<string[]> endpoints)
         return (await client.ViewAsync(cancellationToken)).LostQuorum;
     }
 
-    protected override EtcdOptions Read(ParseResult parsed, LeaderElectionOptions? options)
-    {
-        EtcdOptions etcd = new EtcdctlVariables(Environment.GetEnvironmentVariable).Read(Given(parsed, endpoints));
-        if (options is not null) etcd.AttemptTimeout = Elections.AttemptTimeout(options);
-        return etcd;
-    }
+    protected override EtcdOptions Read(ParseResult parsed, LeaderElectionOptions? options) =>
+        new EtcdctlVariables(Environment.GetEnvironmentVariable).Read(Given(parsed, endpoints));
 
     protected override IEnumerable<string> Address(EtcdOptions service) => service.Endpoints.Order(StringComparer.Ordinal);
 }

@@ -23,8 +23,6 @@ internal sealed class Connection : IDisposable
     /// <summary>The servers close a connection that sends pings more often than every five seconds.</summary>
     private static readonly TimeSpan PingAfter = TimeSpan.FromSeconds(6);
 
-    private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(2);
-
     private static readonly GrpcStatus Dropped = new(GrpcStatusCode.Unavailable, "the connection was dropped");
 
     private readonly string _server;
@@ -41,7 +39,7 @@ internal sealed class Connection : IDisposable
 
     /// <param name="endpoint">The server's address.</param>
     /// <param name="server">The server's name in messages.</param>
-    /// <param name="timeout">How long a connection attempt may take.</param>
+    /// <param name="timeout">How long a connection attempt or a ping may take.</param>
     /// <param name="security">The TLS options, if the address is https.</param>
     /// <param name="before">The connection to the same server that this one replaces, if any.</param>
     public Connection(Uri endpoint, string server, TimeSpan timeout, SslClientAuthenticationOptions? security, Connection? before)
@@ -55,7 +53,7 @@ internal sealed class Connection : IDisposable
             ConnectTimeout = timeout,
             SslOptions = security ?? Tls.Options(trusted: null, own: null),
             KeepAlivePingDelay = PingAfter,
-            KeepAlivePingTimeout = PingTimeout,
+            KeepAlivePingTimeout = timeout,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             AllowAutoRedirect = false,
             UseCookies = false,

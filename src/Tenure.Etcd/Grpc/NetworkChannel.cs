@@ -19,7 +19,7 @@ internal sealed class NetworkChannel : IEtcdChannel
     private Connection _connection;
 
     /// <param name="endpoint">The member's client URL.</param>
-    /// <param name="connectTimeout">How long to wait for a connection, without <see cref="ConnectAllowance.Extra"/>.</param>
+    /// <param name="connectTimeout">How long to wait for a connection, without <see cref="AttemptTimeouts.Extra"/>.</param>
     /// <param name="security">The TLS options, if the address is https.</param>
     /// <param name="credentials">The user, or null if the cluster has no users.</param>
     /// <param name="tls">Replaces <paramref name="security"/> when its files change.</param>
@@ -35,7 +35,8 @@ internal sealed class NetworkChannel : IEtcdChannel
         _credentials = credentials;
         _security = security;
         _tls = tls;
-        _connect = before => new Connection(endpoint, Name, connectTimeout + ConnectAllowance.Extra, Security, before);
+        _connect = before => new Connection(
+            endpoint, Name, (connectTimeout + AttemptTimeouts.Extra).AtLeast(GrownTimeout()), Security, before);
         _connection = _connect(null);
         // A watch always follows a read, so the token is either in use or new.
         _watches = new SharedWatches(() => new WatchCall(Volatile.Read(ref _connection), _credentials?.Token, RefusesLag()));
@@ -47,6 +48,9 @@ internal sealed class NetworkChannel : IEtcdChannel
 
     /// <summary>Whether the member shall end the watches when it lags. It is asked when their shared call begins.</summary>
     public Func<bool> RefusesLag { get; init; } = () => false;
+
+    /// <summary>Gives new connections more time if the client's timeouts have grown.</summary>
+    public Func<TimeSpan> GrownTimeout { get; init; } = () => TimeSpan.Zero;
 
     private SslClientAuthenticationOptions? Security => _tls?.Current ?? _security;
 

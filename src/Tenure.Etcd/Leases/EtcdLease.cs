@@ -8,9 +8,9 @@ using Tenure.Wire.Protos;
 namespace Tenure.Etcd;
 
 /// <summary>
-/// One lease on the cluster, which several candidates of this process share. Only one renewal is sent at a time, and
-/// each candidate learns how old its response is. If a candidate stops renewing, its key moves to a separate lease, which
-/// expires by the cluster's clock although the other candidates keep this one alive.
+/// One lease on the cluster, which several candidates of this process share. One renewal serves all who ask at
+/// about the same time, and each learns how old its response is. If a candidate stops renewing, its key moves to a
+/// separate lease, which expires by the cluster's clock although the other candidates keep this one alive.
 /// </summary>
 /// <param name="id">The lease's id. The client chooses it, so that it can repeat a request whose response was lost
 /// without creating a second lease.</param>
@@ -31,6 +31,7 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
     private readonly LeftKeys _left = new(client, id);
     private readonly SilentKeys _silent = new(client, duration, runtime);
     private Task<LeaseResult>? _attempt;
+    private MonotonicTime _attemptBegan;
     private LeaseResult _last;
     private long _joined;
     private int _sweepsDue;
@@ -112,9 +113,10 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
             // The clean-up has given up this candidate. So its leadership is over, whatever happens to the lease.
             if (_isOver || !_shares.Contains(share)) return Task.FromResult(new LeaseResult(requestedAt, TimeSpan.Zero));
             share.Kept = requestedAt;
-            if (_attempt is not null) return _attempt;
+            // The response to an old renewal would leave too little time for the next one.
+            if (_attempt is { IsCompleted: false } && (!_isGranted || requestedAt - _attemptBegan < duration / 6)) return _attempt;
             if (_isGranted && requestedAt - _last.Sent < _fresh && !share.IsDebugged) return Task.FromResult(_last);
-            // The attempt starts on a background task, so it cannot end before this assignment.
+            _attemptBegan = requestedAt;
             return _attempt = runtime.Run(() => AttemptAsync(share));
         }
     }
@@ -126,12 +128,12 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
         try
         {
             (long seconds, bool isKeyMissing) = _isGranted
-                ? await client.KeepAliveAsync(id, share.Key, CancellationToken.None)
-                : (await GrantAsync(share.Key), false);
+                ? await client.KeepAliveAsync(id, share.Key, UsualDuration(share), CancellationToken.None)
+                : (await GrantAsync(share), false);
             LeaseResult result = new(sent, TimeSpan.FromSeconds(seconds), isKeyMissing ? share.Key : null);
             lock (_gate)
             {
-                _last = result;
+                if (!_isGranted || _last.Sent <= sent) _last = result;
                 _isGranted = true;
                 _isOver |= result.Granted <= TimeSpan.Zero;
             }
@@ -143,13 +145,11 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
         {
             throw share.PermissionDenied(exception);
         }
-        finally
-        {
-            lock (_gate) _attempt = null;
-        }
     }
 
-    private async Task<long> GrantAsync(ByteString readable)
+    private TimeSpan UsualDuration(LeaseShare share) => share.IsDebugged ? duration - DebugLease.Extension : duration;
+
+    private async Task<long> GrantAsync(LeaseShare share)
     {
         try
         {
@@ -159,7 +159,7 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
         catch (EtcdException exception) when (exception.Status == EtcdErrors.LeaseExists)
         {
             // An earlier attempt succeeded, but its response was lost.
-            return (await client.KeepAliveAsync(id, readable, CancellationToken.None)).Seconds;
+            return (await client.KeepAliveAsync(id, share.Key, UsualDuration(share), CancellationToken.None)).Seconds;
         }
     }
 

@@ -15,8 +15,7 @@ internal sealed class ApiClient : IDisposable
     private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(1);
 
     private readonly SharedResource<Connections.Key, Connections>.Handle _connections;
-    private readonly TimeSpan _stallTime;
-    private readonly TimeSpan _attemptTimeout;
+    private readonly TimeSpan _lease;
     private readonly ElectionRuntime _runtime;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _closing = new();
@@ -28,12 +27,12 @@ internal sealed class ApiClient : IDisposable
     {
         _runtime = context.Runtime;
         _time = _runtime.Time;
-        _attemptTimeout = options.AttemptTimeout;
-        // A short lease cannot wait for the timeout. Its next renewal must already avoid a connection that hangs.
-        _stallTime = context.Options.LeaseDuration / 4;
+        _lease = context.Options.LeaseDuration;
         _connections = Connections.Acquire(options, _runtime);
         _retryAfter = context.Family.Share(() => new RetryAfter(_time));
-        Allowance = context.Family.Share(() => new ConnectAllowance(_attemptTimeout, servers: 1, _time));
+        Timeouts = context.Family
+            .Share(() => new AttemptTimeouts(options.AttemptTimeout, isFixed: options.GivenAttemptTimeout is not null, () => 1, _time))
+            .Follow(_lease);
         ApiErrors = new ApiErrors(Access);
     }
 
@@ -41,14 +40,19 @@ internal sealed class ApiClient : IDisposable
 
     public ApiErrors ApiErrors { get; }
 
-    public ConnectAllowance Allowance { get; }
+    public AttemptTimeouts Timeouts { get; }
 
     /// <summary>Sends a request for one object or one page of a list.</summary>
     /// <param name="what">A description of the request, for messages.</param>
     public async Task<JsonObject> RequestAsync(
         HttpMethod method, string path, JsonObject? body, string what, RequestKind kind, CancellationToken cancellationToken)
     {
-        TimeSpan timeout = kind == RequestKind.List ? ListTimeout : Allowance.Timeout;
+        TimeSpan timeout = kind switch
+        {
+            RequestKind.List => ListTimeout,
+            RequestKind.Renewal => Timeouts.ForRenewal(_lease, Timeouts.ForAttempt),
+            _ => Timeouts.ForAttempt,
+        };
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
         using TimeoutScope attempt = _runtime.StartTimeout(timeout, either.Token);
         try
@@ -68,7 +72,7 @@ internal sealed class ApiClient : IDisposable
     /// <summary>Opens a stream of lines. The timeout is for its beginning only; after that the stream may last.</summary>
     public async Task<LineStream> StreamAsync(string path, string what, CancellationToken cancellationToken)
     {
-        TimeSpan timeout = Allowance.Timeout;
+        TimeSpan timeout = Timeouts.ForAttempt;
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
         using TimeoutScope attempt = _runtime.StartTimeout(timeout, either.Token);
         HttpResponseMessage? response = null;
@@ -113,8 +117,10 @@ internal sealed class ApiClient : IDisposable
         using HttpRequestMessage request = new(method, path);
         if (body is not null) request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
         long sent = _time.GetTimestamp();
-        HttpResponseMessage response = await _connections.Value.SendAsync(request, kind, _stallTime, attempt);
-        if (kind != RequestKind.List) Allowance.Succeeded(_time.GetElapsedTime(sent));
+        // A short lease cannot wait for the timeout. Its next renewal must already avoid a connection that hangs.
+        TimeSpan stallTime = AttemptTimeouts.MaxResponseTime(_lease);
+        HttpResponseMessage response = await _connections.Value.SendAsync(request, kind, stallTime, attempt);
+        if (kind != RequestKind.List) Timeouts.Responded(_time.GetElapsedTime(sent));
         return response;
     }
 
@@ -146,7 +152,7 @@ internal sealed class ApiClient : IDisposable
     {
         TimeSpan left = _retryAfter.Remaining(kind);
         if (left <= TimeSpan.Zero) return;
-        if (left > _attemptTimeout) throw ApiErrors.Throttled(left);
+        if (left > Timeouts.Usual) throw ApiErrors.Throttled(left);
         await _runtime.DelayAsync(left, cancellationToken);
     }
 
@@ -160,7 +166,7 @@ internal sealed class ApiClient : IDisposable
 
     private KubernetesException TimedOut(TimeSpan timeout)
     {
-        Allowance.TimedOut(server: 0);
+        Timeouts.TimedOut(server: 0, timeout);
         return ApiErrors.NoResponse(timeout);
     }
 }

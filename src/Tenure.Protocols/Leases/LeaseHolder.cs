@@ -75,6 +75,12 @@ internal sealed record LeaseHolder
     public TimeGrid? Grid { get; set; }
 
     /// <summary>
+    /// Whether each renewal replaces the version that the last one wrote. A renewal would then fail beside an earlier one that is
+    /// only slow, so it waits a little for that response.
+    /// </summary>
+    public bool RenewsInTurn { get; init; }
+
+    /// <summary>
     /// Until when the candidate may rely on the lease. For others, the value matters only while this candidate leads.
     /// </summary>
     public MonotonicTime Deadline { get; private set; }
@@ -113,6 +119,8 @@ internal sealed record LeaseHolder
         Confirm(sent, granted, now, effects);
         if (Stage != Stage.Standing) return;
         _firstRenewalEnd = now + (Deadline - sent);
+        // A leadership that began with less than half of its time could end before its first renewal.
+        if (Deadline - now < now - sent) Deadline = MonotonicTime.LongAgo;
         RenewWhereDue(now, effects);
     }
 
@@ -141,7 +149,7 @@ internal sealed record LeaseHolder
     public void RenewalFailed(CampaignId campaign, MonotonicTime now, List<LeaseEffect> effects)
     {
         if (campaign == _campaign && Renews)
-            _nextRenewal = MonotonicTime.Earlier(_nextRenewal, now + _terms.RetryAfter);
+            _nextRenewal = MonotonicTime.Earlier(_nextRenewal, _lastSent + _terms.RetryAfter);
         Tick(now, effects);
     }
 
@@ -204,6 +212,7 @@ internal sealed record LeaseHolder
         if (!Renews || now < _nextRenewal) return;
         _lastSent = now;
         _nextRenewal = RenewalAfter(now);
+        if (RenewsInTurn) _nextRenewal = MonotonicTime.Later(_nextRenewal, now + _terms.Turn);
         effects.Add(new SendRenewal(_campaign, now));
     }
 

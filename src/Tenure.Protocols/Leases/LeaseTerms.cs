@@ -33,7 +33,10 @@ internal sealed record LeaseTerms(TimeSpan Duration, TimeSpan RenewEvery, int Dr
     /// </summary>
     public TimeSpan Margin => MarginOf(Duration);
 
-    /// <summary>After a failed renewal, the next one comes sooner than usual.</summary>
+    /// <summary>How long after a renewal without a response the next one is sent, if they must not overlap.</summary>
+    public TimeSpan Turn => TimeSpan.FromTicks(Math.Min((RenewEvery * 1.25).Ticks, (Duration * 0.45).Ticks));
+
+    /// <summary>How long after the sending of a failed renewal the next one comes.</summary>
     public TimeSpan RetryAfter => RenewEvery / 5;
 
     /// <summary>

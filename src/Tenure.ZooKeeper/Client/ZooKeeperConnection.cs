@@ -16,7 +16,7 @@ internal sealed class ZooKeeperConnection
     private const int EventXid = -1;
 
     private readonly Stream _stream;
-    private readonly TimeSpan _timeout;
+    private readonly AttemptTimeouts _timeouts;
     private readonly ElectionRuntime _runtime;
 
     private readonly Lock _gate = new();
@@ -26,6 +26,7 @@ internal sealed class ZooKeeperConnection
     private readonly Dictionary<string, TaskCompletionSource> _watches = [];
     private CancellationTokenRegistration _disposal;
     private ZooKeeperException? _end;
+    private TimeSpan _timeout;
     private int _lastXid;
     private long _lastZxid;
 
@@ -34,7 +35,7 @@ internal sealed class ZooKeeperConnection
         Server = server;
         _stream = stream;
         _lastZxid = lastZxid;
-        _timeout = ensemble.WaitTimeout;
+        _timeouts = ensemble.Timeouts;
         _runtime = ensemble.Runtime;
         _silence = _runtime.Time.CreateTimer(_ => TimeOut(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -50,19 +51,19 @@ internal sealed class ZooKeeperConnection
     /// <param name="server">The server to connect to.</param>
     /// <param name="ticket">The session to continue, or a request for a new one.</param>
     /// <param name="lastZxid">The last transaction that the session has seen.</param>
+    /// <param name="ensemble">The timeouts and the credentials.</param>
     /// <param name="closes">Whether to end the session instead. A request for a connection extends the session even if its
     /// response is lost, so the request to close it goes along. The result is always the exception for an expired session.</param>
-    /// <param name="ensemble">The timeouts and the credentials.</param>
     /// <returns>The connection, and the session as the server granted it.</returns>
     /// <exception cref="ZooKeeperException">The server could not be reached, did not respond, or reports that the
     /// session has expired.</exception>
     public static async Task<(ZooKeeperConnection Connection, SessionTicket Ticket)> OpenAsync(
-        DnsEndPoint server, SessionTicket ticket, long lastZxid, bool closes, ZooKeeperEnsemble ensemble)
+        DnsEndPoint server, SessionTicket ticket, long lastZxid, ZooKeeperEnsemble ensemble, bool closes = false)
     {
         string name = $"{server.Host}:{server.Port}";
         if (ensemble.Closed.IsCancellationRequested) throw ZooKeeperException.Disposed(name);
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        TimeSpan timeout = ensemble.Allowance.Timeout;
+        TimeSpan timeout = ensemble.Timeouts.ForAttempt;
         using TimeoutScope attempt = ensemble.Runtime.StartTimeout(timeout, ensemble.Closed);
         try
         {
@@ -87,7 +88,9 @@ internal sealed class ZooKeeperConnection
             socket.Dispose();
             if (exception is ZooKeeperException) throw;
             if (ensemble.Closed.IsCancellationRequested) throw ZooKeeperException.Disposed(name);
-            throw attempt.IsExpired ? NoResponse(name, "connecting", timeout) : Lost(name, exception);
+            if (!attempt.IsExpired) throw Lost(name, exception);
+            ensemble.Timeouts.TimedOut(name, timeout);
+            throw NoResponse(name, "connecting", timeout);
         }
 
         async Task<(Stream, SessionTicket)> ConnectAsync(CancellationToken token)
@@ -116,7 +119,7 @@ internal sealed class ZooKeeperConnection
     /// </summary>
     public async Task<ZooKeeperResponse> CallAsync(ZooKeeperRequest request)
     {
-        PendingRequest pending = new(request);
+        PendingRequest pending = new(request, _runtime.Time.GetTimestamp());
         try
         {
             // The stream blocks, so the frame is written when the lock is released. Only the end of the connection may
@@ -184,6 +187,9 @@ internal sealed class ZooKeeperConnection
 
     private void RestartTimeout()
     {
+        _timeout = _timeouts.ForRequest;
+        if (_pending.TryGetValue(_lastXid - _pending.Count + 1, out PendingRequest? oldest) && oldest.Request.Renews is { } lease)
+            _timeout = _timeouts.ForRenewal(lease, _timeout);
         if (_end is null) _silence.Change(_pending.Count > 0 ? _timeout : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -196,6 +202,7 @@ internal sealed class ZooKeeperConnection
             oldest = _pending[_pending.Keys.Min()].Request;
         }
 
+        _timeouts.TimedOut(Server, _timeout);
         Close(NoResponse(Server, $"{oldest.Operation} {oldest.Path}", _timeout));
     }
 
@@ -229,6 +236,7 @@ internal sealed class ZooKeeperConnection
         {
             if (!_pending.Remove(xid, out pending))
                 throw new InvalidDataException($"the server responded to request {xid}, which was not sent");
+            _timeouts.Responded(_runtime.Time.GetElapsedTime(pending.SentAt));
             RestartTimeout();
             changed = LeavesWatch(pending.Request, code) ? Watch(pending.Request.Path) : Task.CompletedTask;
         }
@@ -258,7 +266,7 @@ internal sealed class ZooKeeperConnection
         watch?.TrySetResult();
     }
 
-    private sealed record PendingRequest(ZooKeeperRequest Request)
+    private sealed record PendingRequest(ZooKeeperRequest Request, long SentAt)
     {
         public TaskCompletionSource<ZooKeeperResponse> Response { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

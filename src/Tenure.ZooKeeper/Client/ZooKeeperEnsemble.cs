@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
-using Tenure.Connections;
 
 namespace Tenure.ZooKeeper.Client;
 
@@ -9,20 +8,17 @@ namespace Tenure.ZooKeeper.Client;
 /// sessions expire.
 /// </summary>
 /// <param name="servers">The servers. Any of them can respond.</param>
-/// <param name="timeout">How long to wait for one server.</param>
+/// <param name="timeouts">How long to wait for one server.</param>
 /// <param name="runtime">The clock for the timeouts, and the random numbers.</param>
 /// <param name="logger">Logs servers that failed.</param>
 internal sealed class ZooKeeperEnsemble(
-    IReadOnlyList<DnsEndPoint> servers, TimeSpan timeout, ElectionRuntime runtime, ILogger logger) : IDisposable
+    IReadOnlyList<DnsEndPoint> servers, AttemptTimeouts timeouts, ElectionRuntime runtime, ILogger logger) : IDisposable
 {
     private readonly CancellationTokenSource _closed = new();
 
     public IReadOnlyList<DnsEndPoint> Servers => servers;
 
-    public TimeSpan WaitTimeout => timeout;
-
-    /// <summary>How long to wait for a connection to one server.</summary>
-    public ConnectAllowance Allowance { get; } = new(timeout, servers.Count, runtime.Time);
+    public AttemptTimeouts Timeouts => timeouts;
 
     public ElectionRuntime Runtime => runtime;
 

@@ -25,6 +25,9 @@ internal sealed record ZooKeeperRequest(ZooKeeperOperation Operation, string Pat
     /// <summary>Ends the session and deletes its ephemeral znodes in one transaction.</summary>
     public static ZooKeeperRequest CloseSession { get; } = new(ZooKeeperOperation.CloseSession, "", _ => { });
 
+    /// <summary>The lease that this request renews, if any.</summary>
+    public TimeSpan? Renews { get; init; }
+
     /// <summary>Creates a permanent znode.</summary>
     public static ZooKeeperRequest CreatePersistent(string path, ZooKeeperAccess access = ZooKeeperAccess.Anyone) =>
         Create(ZooKeeperOperation.Create, path, "", Persistent, access);

@@ -125,7 +125,7 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
     {
         for (int left = ensemble.Servers.Count; ; left--)
         {
-            int server = _next;
+            DnsEndPoint server = ensemble.Servers[_next];
             _next = (_next + 1) % ensemble.Servers.Count;
             try
             {
@@ -138,25 +138,23 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
         }
     }
 
-    private async Task<ZooKeeperConnection> OpenAsync(int index)
+    private async Task<ZooKeeperConnection> OpenAsync(DnsEndPoint server)
     {
-        DnsEndPoint server = ensemble.Servers[index];
         MonotonicTime opened = ensemble.Clock.Now;
         if (_ticket.Id != 0 && opened - new MonotonicTime(Interlocked.Read(ref _lastContact)) > _ticket.Timeout) _isGivenUp = true;
         bool closes = _isClosing && _ticket.Id != 0;
         if (_isExpired || (_isGivenUp && !closes)) throw ZooKeeperException.Expired($"{server.Host}:{server.Port}", _ticket);
         try
         {
-            (ZooKeeperConnection connection, _ticket) = await ZooKeeperConnection.OpenAsync(server, _ticket, _lastZxid, closes, ensemble);
-            ensemble.Allowance.Succeeded(ensemble.Clock.Now - opened);
+            (ZooKeeperConnection connection, _ticket) = await ZooKeeperConnection.OpenAsync(server, _ticket, _lastZxid, ensemble, closes);
+            ensemble.Timeouts.Responded(ensemble.Clock.Now - opened);
             Interlocked.Exchange(ref _openedAt, opened.Ticks);
             Interlocked.Exchange(ref _lastContact, opened.Ticks);
             return connection;
         }
-        catch (ZooKeeperException exception)
+        catch (ZooKeeperException exception) when (exception.Code == ZooKeeperCode.SessionExpired)
         {
-            if (exception.Code == ZooKeeperCode.SessionExpired) _isExpired = true;
-            if (exception.Code == ZooKeeperCode.OperationTimeout) ensemble.Allowance.TimedOut(index);
+            _isExpired = true;
             throw;
         }
     }

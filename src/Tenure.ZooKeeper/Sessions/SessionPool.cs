@@ -37,14 +37,18 @@ internal sealed class SessionPool(ZooKeeperEnsemble ensemble, TimeSpan duration)
         // A lease must last longer than one server's timeout and the connection to the next.
         TimeSpan timeout = options.AttemptTimeout.AtMost(duration / 3);
         string credentials = $"{options.UseTls}\n{options.TlsFiles}\n{options.AuthScheme}\n{options.AuthData}";
-        return All.Acquire(new Key(context.Runtime, string.Join(',', address.Servers), credentials, duration, timeout), Create);
+        TimeSpan? given = options.GivenAttemptTimeout?.AtMost(timeout);
+        return All.Acquire(new Key(context.Runtime, string.Join(',', address.Servers), credentials, duration, given), Create);
 
-        SessionPool Create() => new(
-            new ZooKeeperEnsemble(address.Servers, timeout, context.Runtime, context.Log)
+        SessionPool Create()
+        {
+            AttemptTimeouts timeouts = new(timeout, isFixed: given is not null, () => address.Servers.Count, context.Runtime.Time);
+            ZooKeeperEnsemble ensemble = new(address.Servers, timeouts.Follow(duration), context.Runtime, context.Log)
             {
                 Greeting = ZooKeeperGreeting.Of(options),
-            },
-            duration);
+            };
+            return new SessionPool(ensemble, duration);
+        }
     }
 
     /// <summary>
@@ -61,7 +65,7 @@ internal sealed class SessionPool(ZooKeeperEnsemble ensemble, TimeSpan duration)
         }
 
         // The user's code provides them. If it hangs, the campaign continues with those that the session has.
-        using TimeoutScope timeout = ensemble.Runtime.StartTimeout(ensemble.WaitTimeout, cancellationToken);
+        using TimeoutScope timeout = ensemble.Runtime.StartTimeout(ensemble.Timeouts.Usual, cancellationToken);
         await check.WaitAsync(timeout.Token).SuppressThrowing();
         cancellationToken.ThrowIfCancellationRequested();
     }
@@ -105,5 +109,5 @@ internal sealed class SessionPool(ZooKeeperEnsemble ensemble, TimeSpan duration)
 
     /// <param name="Runtime">Each host has one, and so has each candidate without a host, together with its seats.</param>
     internal sealed record Key(
-        ElectionRuntime Runtime, string Servers, string Credentials, TimeSpan LeaseDuration, TimeSpan AttemptTimeout);
+        ElectionRuntime Runtime, string Servers, string Credentials, TimeSpan LeaseDuration, TimeSpan? AttemptTimeout);
 }

@@ -146,7 +146,8 @@ internal sealed class SharedSession(ZooKeeperEnsemble ensemble, TimeSpan duratio
     private Renewal StartRenewal()
     {
         MonotonicTime sent = ensemble.Clock.Now;
-        Task response = ensemble.Runtime.Run(() => ConfirmAsync(ZooKeeperRequest.Sync, sent, CancellationToken.None));
+        ZooKeeperRequest request = ZooKeeperRequest.Sync with { Renews = Timeout.AtMost(duration) };
+        Task response = ensemble.Runtime.Run(() => ConfirmAsync(request, sent, CancellationToken.None));
         return _renewal = new Renewal(sent, response);
     }
 

@@ -118,10 +118,38 @@ public sealed class LeaseHolderTests
         RenewAt(3.4);
 
         _holder.RenewalFailed(First, At(3.5), _effects);
-        _holder.NextDeadline.ShouldBe(At(3.5) + Terms.RetryAfter);
+        _holder.NextDeadline.ShouldBe(At(3.4) + Terms.RetryAfter);
         _holder.Tick(At(4.5), _effects);
 
         Taken().ShouldBe([new SendRenewal(First, At(4.5))]);
+    }
+
+    [Fact]
+    public void A_renewal_that_failed_after_a_long_wait_is_retried_at_once()
+    {
+        Lead();
+        RenewAt(3.4);
+
+        _holder.RenewalFailed(First, At(6), _effects);
+
+        Taken().ShouldBe([new SendRenewal(First, At(6))]);
+    }
+
+    [Fact]
+    public void A_renewal_in_turn_waits_for_a_slow_response_but_not_for_a_lost_one()
+    {
+        LeaseHolder holder = new(Terms) { RenewsInTurn = true };
+        holder.Campaign(_effects);
+        holder.Granted(First, At(0), Full, At(0), _effects);
+        holder.Tick(At(3.4), _effects);
+        Taken();
+
+        holder.Tick(At(6.9), _effects);
+        Taken().ShouldBeEmpty();
+        holder.Renewed(First, At(3.4), Full, At(7), _effects);
+
+        Taken().ShouldBe([new SendRenewal(First, At(7))]);
+        holder.NextDeadline.ShouldBe(At(7) + (Terms.RenewEvery * 1.25));
     }
 
     [Fact]
@@ -203,19 +231,21 @@ public sealed class LeaseHolderTests
         Taken().ShouldBe([new Lead(First, At(3.4) + Terms.Validity(Full))]);
     }
 
-    [Fact]
-    public void A_candidate_whose_grant_comes_after_its_deadline_renews_once_before_it_leads()
+    [Theory]
+    [InlineData(5)]
+    [InlineData(9.9)]
+    public void A_candidate_whose_grant_comes_late_renews_once_before_it_leads(double late)
     {
         _holder.Campaign(_effects);
         Taken();
-        _holder.Granted(First, At(0), Full, At(9.9), _effects);
-        _holder.Won(First, At(9.9), _effects);
-        Taken().ShouldBe([new SendRenewal(First, At(9.9))]);
+        _holder.Granted(First, At(0), Full, At(late), _effects);
+        _holder.Won(First, At(late), _effects);
+        Taken().ShouldBe([new SendRenewal(First, At(late))]);
         _holder.Stage.ShouldBe(Stage.Standing);
 
-        _holder.Renewed(First, At(9.9), Full, At(10), _effects);
+        _holder.Renewed(First, At(late), Full, At(late + 0.1), _effects);
 
-        Taken().ShouldBe([new Lead(First, At(9.9) + Terms.Validity(Full))]);
+        Taken().ShouldBe([new Lead(First, At(late) + Terms.Validity(Full))]);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Tenure.Contract;
+using Tenure.Testing.Elections;
 
 namespace Tenure.Sql.Tests;
 
@@ -25,6 +26,13 @@ public abstract class MySqlElectionContract(DatabaseOnServer database) : RecordE
     }
 
     protected override async Task<IRemoteCoordinator> SharedAsync() => _shared ??= await StartAsync();
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Category", "Long")]
+    public async Task A_leader_keeps_its_lease_while_responses_take_a_third_of_it(bool isSlowFromStart) =>
+        await SlowBackend.KeepsItsLeaderAsync(await SharedAsync(), isSlowFromStart);
 
     protected override async Task<IRemoteCoordinator> StartAsync() =>
         new MySqlCoordinator(await database.MySqlServerAsync());

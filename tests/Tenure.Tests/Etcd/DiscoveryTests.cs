@@ -101,7 +101,7 @@ public sealed class DiscoveryTests : IDisposable
         await Eventually.IsTrueAsync("it is closed", () => channel.IsDisposed);
     }
 
-    private Task RenewAsync() => _client.KeepAliveAsync(1, ByteString.Empty, default);
+    private Task RenewAsync() => _client.KeepAliveAsync(1, ByteString.Empty, TimeSpan.FromSeconds(10), default);
 
     private Task AsksAsync(params string[] endpoints) =>
         Eventually.IsTrueAsync(

@@ -13,6 +13,19 @@ public sealed class EtcdElectionTests(EtcdElectionTests.SharedCluster shared)
     protected override async Task<EtcdCompatibleCluster> StartAsync(ClusterOptions options) =>
         await RealEtcdCluster.StartAsync(options);
 
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Category", "Long")]
+    public async Task A_leader_keeps_its_lease_while_responses_take_a_third_of_it(bool isSlowFromStart) =>
+        await SlowBackend.KeepsItsLeaderAsync(await SharedAsync(), isSlowFromStart);
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task A_leader_keeps_its_lease_if_one_server_of_three_falls_silent() =>
+        await SlowBackend.SurvivesSilentServerAsync((await SharedAsync()).Port, (election, servers) =>
+            LeaderElection.CreateEtcd(election, new EtcdOptions { Endpoints = { servers[0], servers[1], servers[2] } }));
+
     [SkippableFact]
     public async Task Who_is_deposed_leads_on_in_another_election_with_the_same_lease()
     {

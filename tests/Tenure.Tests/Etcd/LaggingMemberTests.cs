@@ -74,7 +74,7 @@ public sealed class LaggingMemberTests
     }
 
     private static Task<(long, bool)> RenewAsync(EtcdClient client) =>
-        client.KeepAliveAsync(1, ByteString.Empty, default).WaitAsync(Eventually.Deadline);
+        client.KeepAliveAsync(1, ByteString.Empty, TimeSpan.FromSeconds(10), default).WaitAsync(Eventually.Deadline);
 
     private static async Task<IAsyncEnumerator<WatchResponse>> WatchAsync(EtcdClient client)
     {

@@ -12,7 +12,8 @@ public sealed class SlowCredentialTests : IDisposable
     private readonly CancellationTokenSource _disposed = new();
     private readonly RecordClient _client;
 
-    public SlowCredentialTests() => _client = new(_record, TimeSpan.FromSeconds(5), ElectionRuntime.Of(_time), _disposed.Token);
+    public SlowCredentialTests() =>
+        _client = new(_record, AttemptTimeouts.Fixed(TimeSpan.FromSeconds(5), _time), ElectionRuntime.Of(_time), _disposed.Token);
 
     public void Dispose() => _disposed.Dispose();
 

@@ -20,7 +20,7 @@ internal sealed class ZooKeeperCoordinator : IRemoteCoordinator
         _servers = servers;
         _operators = new ZooKeeperEnsemble(
             [.. servers.All.Select(server => new DnsEndPoint("127.0.0.1", server.Port))],
-            Eventually.Deadline,
+            AttemptTimeouts.Fixed(Eventually.Deadline, TimeProvider.System),
             ElectionRuntime.Of(TimeProvider.System),
             NullLogger.Instance);
         _operator = new ZooKeeperSession(_operators, Eventually.Deadline);

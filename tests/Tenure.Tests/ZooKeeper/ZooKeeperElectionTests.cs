@@ -1,4 +1,5 @@
 using Tenure.Contract;
+using Tenure.Testing.Elections;
 using Tenure.ZooKeeper;
 
 namespace Tenure.Tests.ZooKeeper;
@@ -18,6 +19,19 @@ public sealed class ZooKeeperElectionTests(ZooKeeperElectionTests.SharedServer s
     protected override async Task<IRemoteCoordinator> SharedAsync() => await shared.CoordinatorAsync();
 
     protected override async Task<IRemoteCoordinator> StartAsync() => new ZooKeeperCoordinator(await ZooKeeperServers.StartAsync(1));
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Category", "Long")]
+    public async Task A_leader_keeps_its_lease_while_responses_take_a_third_of_it(bool isSlowFromStart) =>
+        await SlowBackend.KeepsItsLeaderAsync(await SharedAsync(), isSlowFromStart);
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task A_leader_keeps_its_lease_if_one_server_of_three_falls_silent() =>
+        await SlowBackend.SurvivesSilentServerAsync((await SharedAsync()).Port, (election, servers) =>
+            LeaderElection.CreateZooKeeper(election, new() { ConnectString = string.Join(',', servers) }));
 
     [SkippableFact]
     public async Task A_token_is_higher_also_after_the_election_was_deleted()

@@ -165,6 +165,9 @@ public sealed class ZooKeeperFailureTests(ZooKeeperElectionTests.SharedServer sh
         new ZooKeeperOptions { ConnectString = servers },
         new LeaderElectionOptions { CandidateId = id, LeaseDuration = Lease });
 
-    private static ZooKeeperEnsemble Ensemble(int port) =>
-        new([new DnsEndPoint("127.0.0.1", port)], Eventually.Deadline, ElectionRuntime.Of(TimeProvider.System), NullLogger.Instance);
+    private static ZooKeeperEnsemble Ensemble(int port) => new(
+        [new DnsEndPoint("127.0.0.1", port)],
+        AttemptTimeouts.Fixed(Eventually.Deadline, TimeProvider.System),
+        ElectionRuntime.Of(TimeProvider.System),
+        NullLogger.Instance);
 }

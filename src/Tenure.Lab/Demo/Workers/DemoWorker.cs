@@ -130,7 +130,6 @@ internal sealed class DemoWorker
         builder.Services.AddSingleton(this).AddTenure("demo-jobs")
             .WithoutDatabase(election => election.Configure(Configure).UseEtcd(etcd =>
             {
-                etcd.AttemptTimeout = Elections.AttemptTimeout(_election.Options);
                 foreach (string endpoint in _endpoints) etcd.Endpoints.Add(endpoint);
             }))
             .AddJob<DemoWorker>(Election, "@every 1s", (_, tick, _) => RunTickAsync(tick, Leadership.Current!), job => job.Attempts = 1);

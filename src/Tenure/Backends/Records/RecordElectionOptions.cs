@@ -9,8 +9,15 @@ public class RecordElectionOptions : IServiceOptions
     /// </summary>
     public TimeSpan PollInterval { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The timeout of each request, including the retries of the backend's client; five seconds by default.</summary>
-    public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(5);
+    /// <summary>
+    /// The timeout of each request, including the retries of the backend's client.
+    /// By default it follows the lease: it starts at five seconds, and grows while the backend is slow.
+    /// </summary>
+    public TimeSpan AttemptTimeout
+    {
+        get => GivenAttemptTimeout ?? TimeSpan.FromSeconds(5);
+        set => GivenAttemptTimeout = value;
+    }
 
     /// <summary>
     /// Whether a new candidate waits for one lease duration if the record does not exist. Set it for a backend that can
@@ -19,6 +26,9 @@ public class RecordElectionOptions : IServiceOptions
     /// </summary>
     public bool WaitIfMissing { get; set; }
 
+    /// <summary>Null unless the user has set <see cref="AttemptTimeout"/>.</summary>
+    internal TimeSpan? GivenAttemptTimeout { get; set; }
+
     string IServiceOptions.Service => "records";
 
     IReadOnlyList<Setting> IOptionTable.Settings => CommonSettings;
@@ -26,7 +36,7 @@ public class RecordElectionOptions : IServiceOptions
     private protected IReadOnlyList<Setting> CommonSettings =>
     [
         Setting.Duration(PollInterval, value => PollInterval = value).MustBePollInterval(),
-        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value)
+        Setting.Duration(GivenAttemptTimeout, value => AttemptTimeout = value, nameof(AttemptTimeout))
             .MustBeBetween(TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(5), "a millisecond and five minutes"),
         Setting.Switch(WaitIfMissing, value => WaitIfMissing = value),
     ];
@@ -35,9 +45,14 @@ public class RecordElectionOptions : IServiceOptions
     internal RecordElectionOptions CopyCommon() => new()
     {
         PollInterval = PollInterval,
-        AttemptTimeout = AttemptTimeout,
+        GivenAttemptTimeout = GivenAttemptTimeout,
         WaitIfMissing = WaitIfMissing,
     };
+
+    /// <summary>Returns the timeouts that a candidate shares with its siblings and their records.</summary>
+    internal AttemptTimeouts TimeoutsOf(ElectionContext context) => context.Family
+        .Share(() => new AttemptTimeouts(AttemptTimeout, isFixed: GivenAttemptTimeout is not null, () => 1, context.Runtime.Time))
+        .Follow(context.Options.LeaseDuration);
 
     IEnumerable<string> IServiceOptions.ProblemsOf(string election, LeaderElectionOptions options)
     {

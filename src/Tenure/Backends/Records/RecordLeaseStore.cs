@@ -30,7 +30,7 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
         _timer = new LeaseTimer(context.Options.ClockDrift, context.Runtime.Time);
         _checks = context.Family.Share(() => new StoreChecks());
         _date = context.Family.Share(() => new CheckedTime(context.Runtime.Time));
-        Client = new RecordClient(_adapter, settings.AttemptTimeout, context.Runtime, _disposed.Token);
+        Client = new RecordClient(_adapter, settings.TimeoutsOf(context), context.Runtime, _disposed.Token);
         Probe = new ConditionProbe(Client, _checks, context.Runtime);
     }
 
@@ -127,7 +127,7 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     public IVersionedObject OpenRecord(string key)
     {
         IVersionedObject adapter = Open(StoreRecord.NameOf(_context.Name, key));
-        RecordClient client = new(adapter, _settings.AttemptTimeout, _context.Runtime, _disposed.Token);
+        RecordClient client = new(adapter, _settings.TimeoutsOf(_context), _context.Runtime, _disposed.Token);
         return new StoreRecord(client, key, _settings.PollInterval, _context.Runtime);
     }
 

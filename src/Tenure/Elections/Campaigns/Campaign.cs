@@ -20,7 +20,7 @@ internal sealed class Campaign(CampaignId id, IElectionSession session, Election
 
     public CampaignId Id => id;
 
-    /// <summary>Completes when the campaign has left nothing at the service, or has given up trying. It never fails.</summary>
+    /// <summary>Completes when the campaign has left nothing at the service, or waits no longer for that. It never fails.</summary>
     public Task Released { get; private set; } = Task.CompletedTask;
 
     /// <summary>Takes a lease, campaigns, and after the victory watches the entry.</summary>
@@ -36,7 +36,10 @@ internal sealed class Campaign(CampaignId id, IElectionSession session, Election
     public void Stop() => _ = runtime.CancelAsync(_over);
 
     /// <summary>Stops all current requests, and then removes the entry and the lease.</summary>
-    public void Release() => Released = runtime.Run(ReleaseAsync);
+    /// <param name="maxWait">After this time, the release continues in the background. Timeouts grow during an outage, and their
+    /// sum must not hold up a shutdown.</param>
+    public void Release(TimeSpan maxWait) =>
+        Released = runtime.Run(async () => await ReleaseAsync().WaitAsync(maxWait, runtime.Time).SuppressThrowing());
 
     private async Task RunAsync()
     {

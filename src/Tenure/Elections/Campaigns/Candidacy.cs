@@ -58,7 +58,10 @@ internal sealed class Candidacy : ILeadershipOwner
         _runtime = context.Runtime;
         _journal = journal;
         _backoff = new Backoff(context.Options.RetryDelay, context.Runtime);
-        _holder = new LeaseHolder(_options.Terms with { Duration = _options.StoredLease });
+        _holder = new LeaseHolder(_options.Terms with { Duration = _options.StoredLease })
+        {
+            RenewsInTurn = backend.Capabilities.ReadersTimeLeases,
+        };
         _began = _clock.Now;
         _timer = _clock.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -253,7 +256,7 @@ internal sealed class Candidacy : ILeadershipOwner
                 break;
             case Release:
                 _leadership?.Forfeit();
-                _campaign!.Release();
+                _campaign!.Release(_options.LeaseDuration.AtLeast(LeaseTerms.DefaultDuration));
                 _releases = Task.WhenAll(_releases, _campaign.Released);
                 break;
         }

@@ -22,7 +22,8 @@ internal sealed class CustomBackend(IElectionBackend backend, ElectionRuntime ru
     }
 
     public IVersionedObject OpenRecord(string key) =>
-        new RecordClient(backend.OpenRecord(key), Timeout.InfiniteTimeSpan, runtime, CancellationToken.None);
+        new RecordClient(
+            backend.OpenRecord(key), AttemptTimeouts.Fixed(Timeout.InfiniteTimeSpan, runtime.Time), runtime, CancellationToken.None);
 
     public async Task<bool> TryEvictAsync(LeaderInfo leader, CancellationToken cancellationToken) =>
         await await runtime.RunBlocking(() => backend.TryEvictAsync(leader, cancellationToken));

@@ -8,21 +8,21 @@ namespace Tenure.Records;
 /// </summary>
 /// <param name="disposed">Cancelled when the candidate is disposed of.</param>
 internal sealed class RecordClient(
-    IVersionedObject record, TimeSpan timeout, ElectionRuntime runtime, CancellationToken disposed) : IVersionedObject, IServerProbe
+    IVersionedObject record, AttemptTimeouts timeouts, ElectionRuntime runtime, CancellationToken disposed) : IVersionedObject, IServerProbe
 {
     /// <summary>A listing takes many requests.</summary>
     private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly OverdueCall _overdue = new(timeout, runtime, disposed);
+    private readonly OverdueCall _overdue = new(timeouts.Usual, runtime, disposed);
 
     public string Name => record.Name;
 
     public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) =>
-        CallAsync(record.ReadAsync, timeout, reachesStore: true, cancellationToken);
+        CallAsync(record.ReadAsync, timeouts.ForRequest, reachesStore: true, cancellationToken);
 
     public Task<string?> TryWriteAsync(
         ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken) =>
-        CallAsync(ended => record.TryWriteAsync(content, expected, ended), timeout, reachesStore: true, cancellationToken);
+        CallAsync(ended => record.TryWriteAsync(content, expected, ended), timeouts.ForRequest, reachesStore: true, cancellationToken);
 
     public Task WaitForChangeAsync(string? version, CancellationToken cancellationToken) => CallAsync(
         async ended =>
@@ -35,7 +35,7 @@ internal sealed class RecordClient(
         cancellationToken);
 
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
-        CallAsync(record.CheckStoreAsync, timeout, reachesStore: false, cancellationToken);
+        CallAsync(record.CheckStoreAsync, timeouts.ForRequest, reachesStore: false, cancellationToken);
 
     /// <inheritdoc cref="IListableStore.ListNamesAsync"/>
     public Task<IReadOnlyList<string?>> ListNamesAsync(string ending, CancellationToken cancellationToken) =>
@@ -45,7 +45,7 @@ internal sealed class RecordClient(
 
     /// <summary>Only for an adapter that is an <see cref="IServerProbe"/>.</summary>
     public Task<ServerStatus?> ReadServerAsync(CancellationToken cancellationToken) =>
-        CallAsync(((IServerProbe)record).ReadServerAsync, timeout, reachesStore: false, cancellationToken);
+        CallAsync(((IServerProbe)record).ReadServerAsync, timeouts.ForRequest, reachesStore: false, cancellationToken);
 
     public bool IsTransient(Exception exception) => exception is LeaderElectionException { IsTransient: true };
 
@@ -67,13 +67,17 @@ internal sealed class RecordClient(
         try
         {
             abandoned.Token.ThrowIfCancellationRequested();
+            long began = runtime.Time.GetTimestamp();
             running = StartAsync();
             T result = await running.WaitAsync(limit, runtime.Time, abandoned.Token);
-            if (reachesStore) _overdue.Responded();
+            if (!reachesStore) return result;
+            _overdue.Responded();
+            timeouts.Responded(limit == ListTimeout ? null : runtime.Time.GetElapsedTime(began));
             return result;
         }
         catch (TimeoutException exception) when (!abandoned.IsCancellationRequested)
         {
+            timeouts.TimedOut(server: 0, limit);
             throw _overdue.TimedOut(running!, ended) ?? NoResponse(exception);
         }
         catch (Exception exception)

@@ -136,7 +136,7 @@ internal sealed class SqlRecord(
             {
                 Row = row,
                 Sender = sender,
-                Timeout = options.AttemptTimeout,
+                Timeout = RequestTimeout,
                 CancellationToken = cancellationToken,
             };
             request.IsIsolated |= row.Write?.Content.Length > MaxBatchedContent;
@@ -144,7 +144,9 @@ internal sealed class SqlRecord(
         }
     }
 
-    private RecordRows RowsOf(DbConnection open) => new(table, open, options.AttemptTimeout);
+    private TimeSpan RequestTimeout => sender is null ? options.AttemptTimeout : options.TimeoutsOf(sender).ForRequest;
+
+    private RecordRows RowsOf(DbConnection open) => new(table, open, RequestTimeout);
 
     private bool IsMissing(DbException exception) => table.Provider.Classify(exception) == SqlErrorKind.NoTable;
 

@@ -159,8 +159,8 @@ internal sealed class ConnectionPool : IDisposable
     }
 
     /// <summary>
-    /// Chooses the next request. Leases go first, but not twice in a row if others wait. Statements that may wait for a
-    /// lock leave one connection to the rest.
+    /// Chooses the next request. Leases go first, but not twice in a row if others wait, unless a connection for those is being
+    /// opened: a slow server has no time for both on one. Statements that may wait for a lock leave one connection to the rest.
     /// </summary>
     private Request? Next()
     {
@@ -168,7 +168,8 @@ internal sealed class ConnectionPool : IDisposable
             slot => slot.Batch?[0].Statement.Kind == StatementKind.Single && !Hangs(slot)) < MaxConnections - 1;
         Request? lease = _queue.Peek(kind => kind == StatementKind.Lease);
         Request? other = _queue.Peek(kind => kind == StatementKind.Read || (kind == StatementKind.Single && isSingleAllowed));
-        return _wasLeaseLast ? other ?? lease : lease ?? other;
+        bool isTurnOfOthers = _wasLeaseLast && _slots.TrueForAll(slot => slot.Connection is not null);
+        return isTurnOfOthers ? other ?? lease : lease ?? other;
     }
 
     private bool MayConnect() =>
@@ -210,6 +211,7 @@ internal sealed class ConnectionPool : IDisposable
             {
                 foreach ((Request request, object? result) in batch.Zip(results))
                 {
+                    request.Waited = Since(slot.ChangedAt);
                     if (!request.Response.TrySetResult(result) && result is not null) request.OnLateRow?.Invoke();
                 }
 

@@ -11,7 +11,7 @@ internal abstract class Request(Statement statement)
     public Statement Statement => statement;
 
     /// <summary>How long the caller waits for the response, counted from when the statement is sent.</summary>
-    public required TimeSpan Timeout { get; init; }
+    public required TimeSpan Timeout { get; set; }
 
     /// <summary>How long the caller waits for a connection.</summary>
     public TimeSpan QueueTimeout { get; set; } = TimeSpan.MaxValue;
@@ -38,6 +38,9 @@ internal abstract class Request(Statement statement)
 
     /// <summary>When the request entered the queue.</summary>
     public long QueuedAt { get; set; }
+
+    /// <summary>How long the response took after the statement was sent.</summary>
+    public TimeSpan Waited { get; set; }
 
     /// <summary>Whether the request must not share its statement with others.</summary>
     public bool IsIsolated { get; set; } = !statement.IsBatched && !statement.SharesResult;
