@@ -1,9 +1,6 @@
-# Permits the program of worker.yaml to run a job set or a group, with any number of tenants.
+# Permits the program of worker.yaml to list its jobs, as `TenantRetention` and `tenure schedule` without `--set` do.
 #
 #     kubectl apply -f worker.yaml -f worker-jobs.yaml
-#
-# Each job has Leases of its own, and `resourceNames` has no wildcards. So this Role covers all Leases of the namespace:
-# keep those of other programs in another one.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -12,8 +9,7 @@ metadata:
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
-    # Only `TenantRetention` and a listing of all jobs need `list`.
-    verbs: [get, list, watch, create, update]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -24,18 +24,8 @@ metadata:
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
-    # With `--schedule`, add report.tenure-record.schedule.
-    resourceNames:
-      - report
-      - report.tenure-record.tenure-deposed
-      # These two are for a fast takeover.
-      - report.tenure-record.tenure-beacon
-      - report.tenure-record.tenure-peers
-    verbs: [get, update, watch]
-  # A rule that names objects cannot permit to create them.
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    verbs: [create]
+    # An election has several Leases, and `resourceNames` has no wildcards. Keep those of other programs in another namespace.
+    verbs: [get, watch, create, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

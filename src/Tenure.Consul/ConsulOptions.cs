@@ -113,7 +113,7 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
 
     /// <summary>A lease that is longer than the lock-delay would outlast it when a session is destroyed.</summary>
     TimeSpan? IServiceOptions.DefaultLease =>
-        FailoverLease.AtMost(_lockDelay ?? FailoverLease).AtLeast(new LeaderElectionOptions().LeaseDuration).AtLeast(SessionTtlMin);
+        FailoverLease.AtMost(_lockDelay ?? FailoverLease).AtLeast(new LeaderElectionOptions().LeaseDuration);
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [

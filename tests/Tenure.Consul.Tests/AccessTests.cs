@@ -23,6 +23,44 @@ public sealed class AccessTests(AccessTests.GuardedConsul guarded) : ElectionTes
     }
 
     [SkippableFact]
+    public async Task The_policy_of_the_manual_lets_workers_lead_and_forward()
+    {
+        string policy = new ManualPage("docs/backends/others.md").Blocks("hcl", "Consul").Single();
+        (string address, string token) = ((await guarded.Server).Address, await TokenAsync(policy.ReplaceLineEndings(" ")));
+
+        await ForwardingWorkers.ShouldLeadAndForwardAsync(election => election.UseConsul(consul =>
+        {
+            consul.Addresses.Add(address);
+            consul.Token = token;
+        }));
+    }
+
+    [SkippableFact]
+    public async Task The_command_uses_the_keys_that_its_token_may_write()
+    {
+        string token = await TokenAsync($"key_prefix \"service/report/\" {{ policy = \"write\" }} {SessionRule}");
+        ConsulServer server = await guarded.Server;
+        string[] place = ["--backend", "consul", "--endpoints", server.Address, "--key-prefix"];
+        using TempFolder state = new();
+
+        CommandOutput run = await RunAsync(["run", "report", .. place, "service/report/", "--", "echo", "led"]);
+        CommandOutput vacant = await RunAsync(["leader", "report", .. place, "service/report/"]);
+        CommandOutput denied = await RunAsync(["leader", "report", .. place, "other/"]);
+        CommandOutput wrong = await RunAsync(["leader", "report", .. place, "service"]);
+
+        run.Text.ShouldBe("led", run.ErrorText);
+        (await server.AskAsync(HttpMethod.Get, "/v1/kv/service/report/report")).ShouldNotBeEmpty();
+        vacant.Text.ShouldEndWith("key prefix 'service/report/'");
+        (vacant.ExitCode, denied.ExitCode, wrong.ExitCode).ShouldBe((6, 1, 2));
+        wrong.ErrorText.ShouldContain("--key-prefix: ");
+
+        Task<CommandOutput> RunAsync(string[] arguments) => Command.RunAsync(
+            TenureCommand.Program,
+            [TenureCommand.File, .. arguments],
+            environment: new Dictionary<string, string> { ["CONSUL_HTTP_TOKEN"] = token, ["XDG_STATE_HOME"] = state.FullName });
+    }
+
+    [SkippableFact]
     public async Task A_record_needs_only_the_permission_for_the_elections_keys()
     {
         IVersionedObject permitted = (await CandidateAsync(KeyRule)).OpenRecord("a");

@@ -22,15 +22,18 @@ public sealed class ConsulServer : IAsyncDisposable
     private readonly HttpClient _client = new();
     private readonly string[] _settings;
     private readonly ConsulServer? _servers;
+    private readonly string _name;
     private ChildProcess? _agent;
 
-    private ConsulServer(string[] settings, ConsulServer? servers = null) => (_settings, _servers) = (settings, servers);
+    private ConsulServer(string[] settings, string name = Node, ConsulServer? servers = null) =>
+        (_settings, _name, _servers) = (settings, name, servers);
 
     public int Port => _http.Number;
 
     public string Address => $"http://127.0.0.1:{Port}";
 
-    private string Name => _servers is null ? Node : Node + "-client";
+    /// <summary>The setting with which another agent joins this one.</summary>
+    private string Join => $"retry_join = [\"127.0.0.1:{_gossip.Number}\"], retry_interval = \"1s\"";
 
     /// <summary>What it logged.</summary>
     private OutputLog Log => _agent!.Output;
@@ -46,6 +49,16 @@ public sealed class ConsulServer : IAsyncDisposable
         return server;
     }
 
+    /// <summary>Starts three servers that serve, with Consul's default timeouts of Raft.</summary>
+    public static async Task<ConsulServer[]> StartThreeAsync()
+    {
+        string[] settings = ["bootstrap_expect = 3", "performance { raft_multiplier = 5 }"];
+        ConsulServer first = Prepare(settings);
+        ConsulServer[] servers = [first, new([.. settings, first.Join], Node + "-2"), new([.. settings, first.Join], Node + "-3")];
+        await Task.WhenAll(servers.Select(server => server.ServeAsync()));
+        return servers;
+    }
+
     /// <summary>A server that has not been started yet.</summary>
     public static ConsulServer Prepare(params string[] settings)
     {
@@ -56,7 +69,7 @@ public sealed class ConsulServer : IAsyncDisposable
     /// <summary>Starts an agent that is no server, and passes everything on to this one.</summary>
     public async Task<ConsulServer> StartClientAsync()
     {
-        ConsulServer client = new([], servers: this);
+        ConsulServer client = new([], Node + "-client", servers: this);
         await client.ServeAsync();
         return client;
     }
@@ -77,14 +90,14 @@ public sealed class ConsulServer : IAsyncDisposable
             + $"dns = -1, grpc = -1 }}",
             // Consul's own minimum is ten seconds, and its elections take as many.
             "session_ttl_min = \"1s\"",
-            _servers is null ? "bootstrap_expect = 1" : $"retry_join = [\"127.0.0.1:{_servers._gossip.Number}\"]",
+            _servers is null ? "bootstrap_expect = 1" : _servers.Join,
             "performance { raft_multiplier = 1 }",
             "disable_update_check = true",
             .. _settings,
         ];
         _agent = ChildProcess.Start(Program,
         [
-            "agent", $"-server={(_servers is null ? "true" : "false")}", $"-node={Name}",
+            "agent", $"-server={(_servers is null ? "true" : "false")}", $"-node={_name}",
             $"-data-dir={_folder["data"]}", "-bind=127.0.0.1", "-client=127.0.0.1",
             "-log-level=debug", .. settings.SelectMany(setting => new[] { "-hcl", setting }),
         ]);
@@ -113,6 +126,9 @@ public sealed class ConsulServer : IAsyncDisposable
     /// </summary>
     public int CountRequests(string text) => Log.Lines.Count(
         line => line.Contains("Request finished", StringComparison.Ordinal) && line.Contains(text, StringComparison.Ordinal));
+
+    public async Task<bool> LeadsAsync() => (await AskAsync(HttpMethod.Get, "/v1/status/leader")).Contains(
+        $":{_server.Number}", StringComparison.Ordinal);
 
     public void Send(Signal signal) => _agent!.Send(signal);
 
@@ -147,8 +163,8 @@ public sealed class ConsulServer : IAsyncDisposable
     {
         _agent!.HasExited.ShouldBeFalse($"{Log}\n{_agent.Errors}");
         (HttpStatusCode status, string node) =
-            await SendAsync(HttpMethod.Get, $"/v1/catalog/node/{Name}?consistent", "", cancellationToken);
-        return status == HttpStatusCode.OK && node.Contains(Name, StringComparison.Ordinal);
+            await SendAsync(HttpMethod.Get, $"/v1/catalog/node/{_name}?consistent", "", cancellationToken);
+        return status == HttpStatusCode.OK && node.Contains(_name, StringComparison.Ordinal);
     }
 
     private async Task<(HttpStatusCode Status, string Answer)> SendAsync(

@@ -55,7 +55,7 @@ public sealed class LockTests(SharedConsul shared) : ElectionTestBase, IClassFix
         string session = await AskAsync(HttpMethod.Get, $"/v1/session/info/{await FieldAsync("Session")}");
 
         session.ShouldContain("\"NodeChecks\":[]");
-        session.ShouldContain("\"TTL\":\"2000ms\"");
+        session.ShouldContain("\"TTL\":\"1000ms\"");
         session.ShouldContain("\"Behavior\":\"release\"");
         session.ShouldContain("\"LockDelay\":1000000000");
     }

@@ -27,7 +27,7 @@ public sealed class RefusalTests(SharedConsul shared) : ElectionTestBase, IClass
         { "SessionTtlMin", consul => consul.SessionTtlMin = TimeSpan.Zero },
         { "AttemptTimeout", consul => consul.AttemptTimeout = TimeSpan.Zero },
         { "WaitTime", consul => consul.WaitTime = TimeSpan.FromMinutes(11) },
-        { "LeaseDuration", consul => consul.SessionTtlMin = TimeSpan.FromSeconds(11) },
+        { "LeaseDuration", consul => consul.SessionTtlMin = TimeSpan.FromSeconds(31) },
     };
 
     [Theory]

@@ -20,7 +20,8 @@ public sealed class BackendPagesTests(SharedPostgres shared) : IClassFixture<Sha
     [InlineData("redis")]
     [InlineData("others")]
     public void The_examples_are_the_code_of_tests(string page) =>
-        Page(page).ShouldHaveItsCodeIn(ThisFile, "tests/Tenure.Objects.Tests/Elections/ElectionPagesTests.cs");
+        Page(page).ShouldHaveItsCodeIn(
+            ThisFile, "tests/Tenure.Objects.Tests/Elections/ElectionPagesTests.cs", "tests/Tenure.Consul.Tests/PageTests.cs");
 
     /// <summary>MySqlTutorialTests runs the other examples of that page.</summary>
     [Fact]

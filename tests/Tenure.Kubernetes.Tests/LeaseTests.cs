@@ -205,6 +205,17 @@ public sealed class LeaseTests(SharedApiServer shared) : ElectionTestBase, IClas
         (await backend.GetLeaderAsync(CancellationToken.None)).ShouldBe(new LeaderInfo("client-go", 0));
     }
 
+    [SkippableFact]
+    public async Task The_command_reads_a_Lease_whose_name_is_not_that_of_the_election()
+    {
+        ApiServer server = await shared.Server;
+        await server.CreateAsync(Election, """{ "holderIdentity": "client-go", "leaseDurationSeconds": 600 }""");
+
+        CommandOutput leader = await TenureCommand.RunAsync("leader", "other", "--kubeconfig", server.KubeConfig, "--lease-name", Election);
+
+        leader.Text.ShouldStartWith("'client-go' leads 'other'", customMessage: leader.ErrorText);
+    }
+
     /// <summary>The stand-in is so slow that another renewal overtakes each write of the first.</summary>
     [Fact]
     public async Task Renewals_that_overlap_on_a_slow_server_count_for_each_other()

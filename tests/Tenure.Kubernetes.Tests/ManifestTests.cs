@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Tenure.Contract;
 using Tenure.Kubernetes.Tests.Servers;
 
@@ -52,7 +53,23 @@ public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared)
         await using Leadership leadership = await CampaignAsync(candidate);
 
         leadership.Token.Holder.ShouldBe("pod");
-        (await Kubectl.MayAsync(server, "update", "leases/other")).ShouldBeFalse();
+        (await Kubectl.MayAsync(server, "delete", "leases/report")).ShouldBeFalse();
+        (await Kubectl.MayAsync(server, "get", "secrets")).ShouldBeFalse();
+    }
+
+    /// <summary>The manual's namespace is replaced, because the rights that other tests have granted last.</summary>
+    [SkippableFact]
+    public async Task The_role_of_the_manual_lets_workers_lead_and_forward()
+    {
+        ApiServer server = await shared.Server;
+        string manifest = server.Folder["manual.yaml"], role = new ManualPage("docs/backends/kubernetes.md").Blocks("yaml").Single();
+        await File.WriteAllTextAsync(manifest, role.Replace("reports", "manual", StringComparison.Ordinal));
+        (await Kubectl.RunAsync(server, "apply", "-f", manifest)).ErrorText.ShouldBeEmpty();
+        string account = server.WriteKubeConfig($"token: {ApiServer.Admin}, as: 'system:serviceaccount:manual:report'");
+        await Eventually.IsTrueAsync("the role counts", _ => Kubectl.MayAsync(server, "update", "leases/report", "manual"));
+
+        await ForwardingWorkers.ShouldLeadAndForwardAsync(
+            election => election.UseKubernetes(kubernetes => (kubernetes.KubeConfig, kubernetes.Namespace) = (account, "manual")));
     }
 
     /// <summary>The API server validates the policy, but only a network plugin would enforce it.</summary>

@@ -31,7 +31,7 @@ public sealed class PermissionTests : ElectionTestBase
 
     [SkippableFact]
     [Trait("Category", "Liveness")]
-    public async Task What_the_documentation_grants_is_enough_and_survives_a_restart()
+    public async Task A_role_that_names_only_the_elections_Lease_is_enough_and_survives_a_restart()
     {
         await using ApiServer server = await ApiServer.StartAsync();
         await server.GrantAsync(["get", "update", "watch"], Election);

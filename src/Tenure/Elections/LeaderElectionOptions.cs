@@ -118,7 +118,7 @@ public sealed class LeaderElectionOptions : IOptionTable
     internal TimeSpan? DefaultLease { get; set; }
 
     /// <summary>A backend's longer default must outlast an outage, so fewer renewals must not use it up.</summary>
-    private TimeSpan RenewEvery => RenewInterval ?? (_leaseDuration ?? LeaseTerms.DefaultDuration) / 3;
+    internal TimeSpan RenewEvery => RenewInterval ?? (_leaseDuration ?? LeaseTerms.DefaultDuration) / 3;
 
     internal LeaseTerms Terms => new(LeaseDuration, RenewEvery, (int)Math.Clamp(ClockDrift * 1e6, -1, 1e6), DrainTimeout);
 
