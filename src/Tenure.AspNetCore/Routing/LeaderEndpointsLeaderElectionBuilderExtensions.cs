@@ -9,6 +9,7 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
     /// <summary>
     /// Campaigns, and serves the endpoints with <c>RequireLeader</c> while this replica leads. The other replicas
     /// send such requests to the leader's <see cref="LeaderElectionOptions.Address"/>, by default that of its web server.
+    /// A replica without <c>RunWhileLeader</c> leads only while none with it takes part.
     /// </summary>
     /// <exception cref="ArgumentException">A timeout is not between a millisecond and an hour.</exception>
     public static LeaderElectionBuilder ServeLeaderEndpoints(
@@ -24,6 +25,7 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
             hosted => AddressProblem(hosted.Services, name, nameof(ServeLeaderEndpoints)))
         {
             Drains = true,
+            OnlyServesRequests = true,
         });
     }
 

@@ -11,7 +11,7 @@ internal sealed class CommandCampaign(LeaderElection election, bool waits)
     private readonly GroupExclusion _exclusion = new(election);
     private readonly UnopposedCampaign _unopposed = new(election, retryFor: election.Options.LeaseDuration);
 
-    /// <summary>Changes nothing at the service.</summary>
+    /// <summary>Does not campaign.</summary>
     public async Task ThrowIfOpposedAsync(CancellationToken cancellationToken)
     {
         if (waits) return;

@@ -36,6 +36,8 @@ internal sealed class JobReplica : IDisposable
     /// <summary>Returns when the present runs have ended, and the candidates have resigned.</summary>
     public Task StopAsync() => Task.WhenAll(_services.GetServices<IHostedService>().Select(service => service.StopAsync(default)));
 
+    public ILeaderStatus StatusOf(string election) => _services.GetRequiredKeyedService<ILeaderStatus>(election);
+
     public async Task<bool> ReportsAsync(string words) =>
         (await _services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries.Values
         .Any(check => check.Description?.Contains(words, StringComparison.Ordinal) == true);

@@ -25,7 +25,8 @@ public interface ILeaderElection
 
     /// <summary>
     /// Returns the present leader and then every change; null means that nobody leads. The sequence goes on until you
-    /// cancel it. A slow reader may miss some leaders, but always sees them in order.
+    /// cancel it. A slow reader may miss some leaders, but always sees them in order. The sequence also returns null when this
+    /// candidate's own leadership ends, and in a host when the backend has not responded for a lease.
     /// </summary>
     IAsyncEnumerable<LeaderInfo?> ObserveAsync(CancellationToken cancellationToken = default);
 

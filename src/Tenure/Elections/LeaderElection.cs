@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Tenure.Records;
 using Tenure.Takeover;
@@ -34,7 +33,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
         Health.FindFault = backend.Capabilities.FindFault;
         if (backend.Capabilities.Monitor is { } monitor) Health.SetMonitor(monitor);
         Clock = context.Family.Share(() => new ClockCheck(context, backend.Capabilities.Server, _disposed.Token));
-        Monitor = new LeaderMonitor(context, backend, Health);
+        Journal.Monitor = Monitor = new LeaderMonitor(context, backend, Health);
         if (preferenceBackend is not null && Options.Preference != Preference.None)
             _preference = new PreferenceElection(context, preferenceBackend, RunCampaignAsync);
         if (Options.FastTakeover && !backend.Capabilities.DetectsCrashes) Peers = peers ?? new PeerList(this);
@@ -85,13 +84,18 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     /// <summary>Cancelled when this candidate is disposed of, before its connections are closed.</summary>
     internal CancellationToken Disposed => _disposed.Token;
 
+    /// <summary>The candidate's side of the handover from hosts without work.</summary>
+    internal ReserveRecord Reserves => LazyInitializer.EnsureInitialized(ref field, () => new ReserveRecord(this));
+
+    /// <summary>False for an election in which no host takes part by itself, such as a group's seat.</summary>
+    internal bool MayHaveReserves { get; set; } = true;
+
     /// <inheritdoc/>
     public async ValueTask<Leadership> CampaignAsync(CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        if (Peers is null) ScheduleWarmUp();
-        if (Journal.IsHosted) Monitor.StartPolling();
-        return await (_preference?.CampaignAsync(cancellationToken) ?? RunCampaignAsync(cancellationToken));
+        using IDisposable? request = MayHaveReserves ? Reserves.KeepClosed() : null;
+        return await CampaignWithoutRequestAsync(cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -111,14 +115,25 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     }
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<LeaderInfo?> ObserveAsync(CancellationToken cancellationToken = default) =>
-        ChangesAsync(Backend.ObserveAsync(cancellationToken), cancellationToken);
+    public IAsyncEnumerable<LeaderInfo?> ObserveAsync(CancellationToken cancellationToken = default)
+    {
+        if (Journal.IsHosted) Monitor.WatchForSilence();
+        return LeaderObservation.ChangesAsync(Backend, Monitor, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public IVersionedObject OpenRecord(string key)
     {
         ServiceRecord.ThrowIfNotKey(key);
         return new ServiceRecord(Context, Backend.OpenRecord(key), _disposed.Token) { Owner = this };
+    }
+
+    /// <summary>Campaigns without asking any reserve to hand over.</summary>
+    internal ValueTask<Leadership> CampaignWithoutRequestAsync(CancellationToken cancellationToken)
+    {
+        if (Peers is null) ScheduleWarmUp();
+        if (Journal.IsHosted) Monitor.StartPolling();
+        return _preference?.CampaignAsync(cancellationToken) ?? RunCampaignAsync(cancellationToken);
     }
 
     /// <inheritdoc cref="IElectionBackend.GetLivingLeaderAsync"/>
@@ -175,26 +190,4 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
 
     private ValueTask<Leadership> RunCandidacyAsync(CancellationToken cancellationToken) =>
         new Candidacy(Context, Backend, Journal).RunAsync(cancellationToken);
-
-    /// <summary>Returns the backend's first report, and after that only changes.</summary>
-    private static async IAsyncEnumerable<LeaderInfo?> ChangesAsync(
-        IAsyncEnumerable<LeaderInfo?> reports, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        CallerContext.Leave();
-        bool isFirst = true;
-        LeaderInfo? last = null;
-        await foreach (LeaderInfo? leader in reports.WithCancellation(cancellationToken))
-        {
-            try
-            {
-                if (isFirst || leader != last) yield return leader;
-            }
-            finally
-            {
-                CallerContext.Leave(); // The caller has requested the next item, or disposes of the enumerator.
-            }
-
-            (isFirst, last) = (false, leader);
-        }
-    }
 }

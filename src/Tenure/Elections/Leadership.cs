@@ -17,6 +17,7 @@ public sealed partial class Leadership : IAsyncDisposable
     private readonly ElapsedClock _clock;
     private readonly ElectionRuntime _runtime;
     private readonly CancellationTokenSource _lost = new();
+    private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task? _resigned;
     private object? _resigning;
     private Task _callbacks = Task.CompletedTask;
@@ -81,9 +82,11 @@ public sealed partial class Leadership : IAsyncDisposable
     /// <see cref="LeaderElectionOptions.DrainTimeout"/>. After that limit the lease is not released, and others wait
     /// until it expires. End your work before you call this method, or in a callback that waits for the work to end.
     /// </summary>
+    /// <remarks>If a host runs the works of this leadership, the call is the same as <see cref="ILeaderStatus.StepDownAsync"/>.</remarks>
     /// <param name="cancellationToken">Stops the wait, but not the resignation.</param>
-    public Task ResignAsync(CancellationToken cancellationToken = default) =>
-        LazyInitializer.EnsureInitialized(ref _resigned, ref _resigning, () => _owner.ResignAsync(this)).WaitAsync(cancellationToken);
+    public Task ResignAsync(CancellationToken cancellationToken = default) => Host is { } host
+        ? StepDownAsync(host, cancellationToken)
+        : LazyInitializer.EnsureInitialized(ref _resigned, ref _resigning, ReleaseAsync).WaitAsync(cancellationToken);
 
     /// <summary>Resigns, or cleans up after a loss.</summary>
     public ValueTask DisposeAsync()
@@ -116,6 +119,12 @@ public sealed partial class Leadership : IAsyncDisposable
     /// is then not reported as an overlap. Null means that code may be running.
     /// </summary>
     internal MonotonicTime? IdleSince { get; set; }
+
+    /// <summary>The candidate of the host that runs this leadership's works, while they run. Only the host may release the lease.</summary>
+    internal ElectionContext? Host { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether the application has asked for another leader.</summary>
+    internal bool HasSteppedDown { get; private set; }
 
     /// <summary>Set it before the leadership ends.</summary>
     internal EndCause? Cause { get; set; }
@@ -162,6 +171,23 @@ public sealed partial class Leadership : IAsyncDisposable
     /// </summary>
     internal void HandOver() => _owner.HandOver();
 
+    /// <inheritdoc cref="ILeaderStatus.StepDownAsync"/>
+    internal async Task StepDownAsync(ElectionContext context, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        if (LossReason is null)
+        {
+            HasSteppedDown = true;
+            Cause = new EndCause("resigned") { LogEnd = log => log.Resigning(context.Name, Token.Number) };
+            HandOver();
+        }
+
+        // The owner reports a work that does not end in time, and a callback that throws.
+        Task end = IsCallersOwn() ? _callbacks : _released.Task;
+        await end.WaitAsync(context.Options.DrainTimeout, _runtime.Time, cancellationToken).SuppressThrowing();
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
     /// <summary>Ends the leadership like a watchdog with this timeout.</summary>
     internal void Stall(TimeSpan timeout) => _owner.Stall(timeout);
 
@@ -175,6 +201,22 @@ public sealed partial class Leadership : IAsyncDisposable
 
     /// <summary>Completes when all callbacks have returned, and fails if one of them threw.</summary>
     internal Task DrainedAsync() => _callbacks;
+
+    private async Task ReleaseAsync()
+    {
+        CallerContext.Leave();
+        try
+        {
+            await _owner.ResignAsync(this);
+        }
+        finally
+        {
+            _released.SetResult();
+        }
+    }
+
+    /// <summary>Whether the calling code is a work or a routed request of this leadership, whose end the release waits for.</summary>
+    private partial bool IsCallersOwn();
 
     partial void OnDisposing();
 }

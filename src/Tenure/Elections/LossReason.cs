@@ -31,7 +31,7 @@ public enum LossReason
     Refused,
 
     /// <summary>
-    /// This candidate hands over to a preferred candidate that waits: see
+    /// This candidate steps down on request, or hands over to one that waits: see <see cref="ILeaderStatus.StepDownAsync"/> and
     /// <see cref="LeaderElectionOptions.Preference"/>. The lease is renewed until you dispose of the leadership, up to
     /// the drain timeout.
     /// </summary>

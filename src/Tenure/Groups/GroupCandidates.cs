@@ -13,10 +13,12 @@ internal static class GroupCandidates
     public static LeaderElection OpenSeat(this LeaderElection group, int number, bool isOwn)
     {
         DetailLog logger = new(group.Logger, keepsProblems: isOwn);
-        return group.OpenSibling(new(Seat.NameOf(group.Name, number), group.Options.WithoutTokensAbove(), group.Runtime, logger)
+        LeaderElection seat = group.OpenSibling(new(Seat.NameOf(group.Name, number), group.Options.WithoutTokensAbove(), group.Runtime, logger)
         {
             Instruments = isOwn ? group.Context.Instruments : Instruments.Disabled,
         });
+        seat.MayHaveReserves = false;
+        return seat;
     }
 
     /// <summary>Reads a seat's lease over the group's own connections.</summary>

@@ -23,6 +23,7 @@ public static partial class TenureServiceCollectionExtensions
     /// with <c>UseEtcd</c>. Without a choice, the host starts only in the environment Development, where it behaves as with
     /// <c>UseLocal</c>. The container offers the election as an <see cref="ILeaderElection"/> and an
     /// <see cref="ILeaderStatus"/>, with the election's name as their key, and also without a key if there is only one election.
+    /// A host that adds no work leads only while no other kind of candidate takes part.
     /// </summary>
     /// <exception cref="ArgumentException">The name is not valid, or was added before.</exception>
     public static LeaderElectionBuilder AddLeaderElection(
@@ -55,7 +56,7 @@ public static partial class TenureServiceCollectionExtensions
         services.TryAddSingleton(provider => Single<ILeaderStatus>(provider, services));
         services.TryAddSingleton(provider => new TenureRepair(provider));
         services.TryAddSingleton(provider => new ReplicaReporter(provider));
-        return builder;
+        return builder.AddService();
 
         Registration RegistrationIn(IServiceProvider provider) => provider.GetRequiredKeyedService<Registration>(name);
     }

@@ -18,7 +18,9 @@ internal static class CampaignLoop
         RunAsync(election, new GroupExclusion(election), campaign, lead, stoppingToken);
 
     /// <summary>Campaigns through the container's election, which the application may have decorated.</summary>
-    public static Task RunAsync(HostedElection hosted, Func<Leadership, Task> lead, CancellationToken stoppingToken)
+    /// <param name="reserve">Campaigns instead, for a host without work.</param>
+    public static Task RunAsync(
+        HostedElection hosted, Func<Leadership, Task> lead, CancellationToken stoppingToken, ReserveCampaign? reserve = null)
     {
         LeaderElection election = hosted.Election;
         ILeaderElection candidate = hosted.GetService<ILeaderElection>();
@@ -34,7 +36,7 @@ internal static class CampaignLoop
             {
                 // No argument would pass through a decorator.
                 RunFlow.Begin(run: null).IsHostCampaign = true;
-                return await candidate.CampaignAsync(stoppingToken);
+                return reserve is null ? await candidate.CampaignAsync(stoppingToken) : await reserve.RunAsync(stoppingToken);
             }
             finally
             {
@@ -68,8 +70,18 @@ internal static class CampaignLoop
         {
             await using Leadership leadership = await campaign();
             backoff.Begin();
-            if (await exclusion.AdmitAsync(leadership, stoppingToken)) await lead(leadership);
+            leadership.Host = election.Context;
+            try
+            {
+                if (await exclusion.AdmitAsync(leadership, stoppingToken)) await lead(leadership);
+            }
+            finally
+            {
+                leadership.Host = null;
+            }
+
             await leadership.ResignAsync(CancellationToken.None);
+            if (leadership.HasSteppedDown) await Succession.WaitForSuccessorAsync(election, leadership.Token.Number, stoppingToken);
 
             // The pause also follows a loss. Otherwise a candidate that keeps winning and losing would flood the
             // service with requests, and others would hand over to it in vain. A candidate that handed over has not

@@ -12,4 +12,14 @@ internal static partial class LeaderLogMessages
     [LoggerMessage(10, LogLevel.Information,
         "Election '{Election}': the leader's work has finished, and only the next leader runs it again; the token {Token} still leads")]
     public static partial void WorkEnded(this ILogger logger, string election, long token);
+
+    [LoggerMessage(283, LogLevel.Warning,
+        "Election '{Election}': this host has no work, and does not lead, because it cannot use the record " + ReserveRecord.Key
+        + ": {Trouble}. Permit that record, or call RunWhileLeader or ObserveOnly")]
+    public static partial void CannotBeReserve(this ILogger logger, string election, string trouble);
+
+    [LoggerMessage(284, LogLevel.Warning,
+        "Election '{Election}': this host only serves endpoints, and may lead in place of one with work, because it cannot use the record "
+        + ReserveRecord.Key + ": {Trouble}")]
+    public static partial void LeadsUnasked(this ILogger logger, string election, string trouble);
 }

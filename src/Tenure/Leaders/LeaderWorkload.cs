@@ -1,6 +1,6 @@
 namespace Tenure;
 
-/// <summary>Campaigns as long as the host runs, and runs all works together during each leadership.</summary>
+/// <summary>Campaigns as long as the host runs, and runs all works together during each leadership. There may be none.</summary>
 internal sealed class LeaderWorkload(IReadOnlyList<LeaderWork> works) : IWorkload
 {
     public IReadOnlyList<LeaderWork> Works => works;
@@ -10,6 +10,21 @@ internal sealed class LeaderWorkload(IReadOnlyList<LeaderWork> works) : IWorkloa
     public IEnumerable<string> StartupProblems(HostedElection hosted) =>
         Works.Select(work => work.Problem?.Invoke(hosted)).OfType<string>();
 
-    public Task RunAsync(HostedElection hosted, CancellationToken stopping) => CampaignLoop.RunAsync(
-        hosted, leadership => new LeadershipRun(hosted, leadership, Works, stopping).RunAsync(), stopping);
+    public Task RunAsync(HostedElection hosted, CancellationToken stopping)
+    {
+        LeaderElection election = hosted.Election;
+        if (hosted.Registration.ObservesOnly)
+        {
+            election.Health.ExpectsLeader = Works.Count > 0;
+            election.Monitor.StartObserving();
+            return election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stopping);
+        }
+
+        bool hasWork = Works.Any(work => !work.OnlyServesRequests);
+        return CampaignLoop.RunAsync(hosted, LeadAsync, stopping, hasWork ? null : new(election, servesRequests: Works.Count > 0));
+
+        Task LeadAsync(Leadership leadership) => Works.Count > 0
+            ? new LeadershipRun(hosted, leadership, Works, stopping).RunAsync()
+            : election.Runtime.WaitForCancellationAsync(leadership.Lost, stopping);
+    }
 }

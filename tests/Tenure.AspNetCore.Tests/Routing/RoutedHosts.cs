@@ -114,6 +114,8 @@ public abstract class RoutedHosts : IAsyncLifetime
             Interlocked.Increment(ref _served);
             using MemoryStream body = new();
             await context.Request.Body.CopyToAsync(body, context.RequestAborted);
+            if (context.Request.Query.ContainsKey("resign")) await Leadership.Current!.ResignAsync();
+            if (context.Request.Query.ContainsKey("brief")) await Task.Delay(TimeSpan.FromMilliseconds(20), context.RequestAborted);
             if (context.Request.Query.ContainsKey("slow")) await Released.Task.WaitAsync(context.RequestAborted);
             if (context.Request.Query.ContainsKey("deaf")) await Task.WhenAll(context.Response.Body.FlushAsync(), Released.Task);
             await context.Response.WriteAsync(setup.Respond?.Invoke(context.Request) ?? $"{setup.Name} {body.Length}");
@@ -152,6 +154,7 @@ public abstract class RoutedHosts : IAsyncLifetime
         if (HasLeader)
         {
             election.ServeLeaderEndpoints(Configure);
+            setup.Elect?.Invoke(election);
             return;
         }
 
@@ -237,6 +240,9 @@ public abstract class RoutedHosts : IAsyncLifetime
         public Action<SocketsHttpHandler>? ConfigureHandler { get; init; }
 
         public Action<KestrelServerOptions>? ConfigureKestrel { get; init; }
+
+        /// <summary>Adds to the election of a host that serves a leader's endpoints.</summary>
+        public Action<LeaderElectionBuilder>? Elect { get; init; }
 
         public Action<WebApplication>? Use { get; init; }
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Microsoft.Extensions.Logging;
 using Tenure.Records;
 
@@ -18,7 +17,7 @@ internal sealed partial class DepositionNotice(LeaderElection election)
 
     private static readonly TimeSpan ClearTimeout = TimeSpan.FromSeconds(3);
 
-    private NoticeDocument Record => field ??= new(election);
+    private TextDocument Record => field ??= new(election.OpenRecord(Key));
 
     /// <summary>Call it before the deposition, so that no successor can miss it.</summary>
     public async Task WriteAsync(LeaderInfo leader, CancellationToken cancellationToken) =>
@@ -93,14 +92,5 @@ internal sealed partial class DepositionNotice(LeaderElection election)
         {
             // A notice that stays only makes the next leader wait.
         }
-    }
-
-    private sealed class NoticeDocument(LeaderElection election) : Document<string?>(election.OpenRecord(Key))
-    {
-        protected override string? Missing => null;
-
-        protected override string Parse(ReadOnlySpan<byte> content) => Encoding.ASCII.GetString(content);
-
-        protected override byte[] Serialize(string? state) => Encoding.ASCII.GetBytes(state!);
     }
 }

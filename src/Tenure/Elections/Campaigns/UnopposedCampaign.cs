@@ -15,12 +15,17 @@ internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryF
     /// </summary>
     private static readonly ConcurrentDictionary<(string Election, LeaderInfo Leader), bool> Won = [];
 
+    private long? _reserveStoppedAt;
+
     private TimeProvider Time => election.Runtime.Time;
 
-    /// <summary>Returns the candidate that leads, or null if nobody does. This changes nothing at the service.</summary>
+    /// <summary>Returns the candidate that leads; null if nobody does, or only a reserve, which is asked to hand over.</summary>
     /// <exception cref="LeaderElectionException">The service does not respond, so the leader is unknown.</exception>
-    public Task<LeaderInfo?> FindLeaderAsync(CancellationToken cancellationToken) =>
-        RetryAsync(election.GetLivingLeaderAsync, cancellationToken);
+    public async Task<LeaderInfo?> FindLeaderAsync(CancellationToken cancellationToken)
+    {
+        LeaderInfo? leader = await RetryAsync(election.GetLivingLeaderAsync, cancellationToken);
+        return leader is null || await TryStopReserveAsync(cancellationToken) ? null : leader;
+    }
 
     /// <summary>
     /// Campaigns until this candidate or a rival leads, and returns the one or the other. A campaign that does not win
@@ -30,8 +35,9 @@ internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryF
     public async Task<(Leadership? Leadership, LeaderInfo? Rival)> RunAsync(CancellationToken cancellationToken)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        election.Reserves.StopOwnReserve();
         Task<LeaderInfo> rival = FindRivalAsync(over.Token);
-        Task<Leadership> campaign = election.CampaignAsync(over.Token).AsTask();
+        Task<Leadership> campaign = election.CampaignWithoutRequestAsync(over.Token).AsTask();
         await Task.WhenAny(campaign, rival);
         // This ends the task that still runs. If this candidate won at the same moment, the victory counts.
         await election.Runtime.CancelWorkAsync(over);
@@ -64,7 +70,10 @@ internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryF
             if (await RetryAsync(each => election.GetLeaderAsync(each).AsTask(), over) is { } leader)
             {
                 bool isRival = leader.CandidateId != election.Options.CandidateId || Won.ContainsKey((election.Name, leader));
-                if (isRival || Time.GetElapsedTime(vacant) > election.Options.LeaseDuration) return leader;
+                // Other reserves may win for a moment before they see that the record is closed.
+                if (isRival && _reserveStoppedAt is null) await TryStopReserveAsync(over);
+                bool mayBeReserve = _reserveStoppedAt is { } at && Time.GetElapsedTime(at) < election.Options.LeaseDuration;
+                if (!mayBeReserve && (isRival || Time.GetElapsedTime(vacant) > election.Options.LeaseDuration)) return leader;
                 continue;
             }
 
@@ -75,6 +84,15 @@ internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryF
             if (hasFailedSince && Time.GetElapsedTime(began) >= retryFor)
                 throw new LeaderElectionException(error!.Message, isTransient: true);
         }
+    }
+
+    /// <summary>A host without work does not oppose a campaign, which then waits up to a lease for its handover.</summary>
+    private async Task<bool> TryStopReserveAsync(CancellationToken cancellationToken)
+    {
+        bool isOwn = election.Reserves.StopOwnReserve();
+        bool isStopped = (election.MayHaveReserves && await election.Reserves.TryCloseAsync(cancellationToken)) || isOwn;
+        if (isStopped) _reserveStoppedAt = Time.GetTimestamp();
+        return isStopped;
     }
 
     private async Task<LeaderInfo?> RetryAsync(Func<CancellationToken, Task<LeaderInfo?>> read, CancellationToken cancellationToken)

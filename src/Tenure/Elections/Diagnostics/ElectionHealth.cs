@@ -53,8 +53,13 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     /// <summary>When the candidate's last leadership has begun.</summary>
     public DateTimeOffset LeadsSince { get; private set; }
 
-    /// <summary>The token number of the candidate's last leadership, which may still last.</summary>
+    /// <summary>The candidate's last leadership, which may still last.</summary>
+    public Leadership? LastLeadership => _leadership;
+
     public long? LastToken => _leadership?.Token.Number;
+
+    /// <summary>Whether a vacancy is a problem although this candidate does not campaign.</summary>
+    public bool ExpectsLeader { get; set; }
 
     /// <summary>The result of the last poll since this candidate's last victory.</summary>
     public LeaderInfo? PolledLeader => _polledLeader;
@@ -145,7 +150,7 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
         lock (_gate)
         {
             if (!AreRequestsFailing()) Problems.Clear(ElectionProblem.ServiceUnreachable);
-            bool isVacant = leader is null && IsCampaigning && Leadership is null;
+            bool isVacant = leader is null && (IsCampaigning || ExpectsLeader) && Leadership is null;
             if (isVacant) _vacantSince ??= time.GetTimestamp();
             else _vacantSince = null;
         }

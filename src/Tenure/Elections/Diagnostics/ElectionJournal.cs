@@ -13,6 +13,9 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public ElectionContext Context => context;
 
+    /// <summary>Learns when a leadership begins or ends.</summary>
+    public LeaderMonitor? Monitor { private get; set; }
+
     private string Name => context.Name;
 
     private Instruments Instruments => context.Instruments;
@@ -98,6 +101,7 @@ internal sealed class ElectionJournal(ElectionContext context)
         Instruments.TimeToLead.Record(took.TotalSeconds);
         Instruments.Leaderships.Add(1, Tags);
         Health.Leads(leadership);
+        Monitor?.OnOwnChange(hasEnded: false);
     }
 
     /// <summary>A renewal was confirmed with this much time left until the deadline.</summary>
@@ -130,6 +134,7 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void LeadershipEnded(long token, LossReason reason, EndCause? cause)
     {
+        Monitor?.OnOwnChange(hasEnded: true);
         if (reason == LossReason.Resigned) _log.Resigning(Name, token);
         else if (cause?.LogEnd is not null) cause.LogEnd(_log);
         else if (reason == LossReason.HandedOver) _log.HandingOver(Name, token);

@@ -174,7 +174,7 @@ internal sealed class HostedApplication : IApplication
     private LeaderElectionBuilder Election(string name)
     {
         if (_elections.TryGetValue(name, out LeaderElectionBuilder? election)) return election;
-        _elections[name] = election = _addElection(name).AddService();
+        _elections[name] = election = _addElection(name);
         election.Registration.Application = this;
         election.UseBuiltInBackend((host, context) => host.GetRequiredKeyedService<BackendFactory>(Name)(context));
         Services.AddKeyedSingleton(name, (host, _) => CreateFence(host, election));

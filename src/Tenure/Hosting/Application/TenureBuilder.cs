@@ -83,6 +83,20 @@ public sealed partial class TenureBuilder
         return this;
     }
 
+    /// <summary>
+    /// Adds an election for <see cref="ILeaderStatus"/> or for routing, or configures that of <c>RunWhileLeader</c> with this name. A
+    /// replica without work in it leads only while none with work takes part.
+    /// </summary>
+    /// <param name="name">Identifies the election in the database.</param>
+    /// <param name="configure">Gets the election's builder, for example to call <c>ServeLeaderEndpoints</c> or <c>ObserveOnly</c>.</param>
+    public TenureBuilder AddLeaderElection(string name, Action<LeaderElectionBuilder>? configure = null)
+    {
+        LeaderElectionBuilder election = Leader(name);
+        if (election.Registration.Workload is null) election.Run(new LeaderWorkload([]));
+        configure?.Invoke(election);
+        return this;
+    }
+
     /// <summary>Wraps each run of the application's jobs and works. The first filter is the outermost.</summary>
     /// <typeparam name="TFilter">The filter, which is created in the scope of the run.</typeparam>
     public TenureBuilder AddFilter<[DynamicallyAccessedMembers(PublicConstructors)] TFilter>()

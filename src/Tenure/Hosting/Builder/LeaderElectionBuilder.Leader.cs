@@ -39,6 +39,16 @@ public sealed partial class LeaderElectionBuilder
         return Add(new LeaderWork((scope, leadership, lost) => work(scope.ServiceProvider, leadership, lost)) { IsUserCode = true });
     }
 
+    /// <summary>
+    /// Keeps this host from ever leading, whatever work it has. It still knows the leader through <see cref="ILeaderStatus"/>, and
+    /// forwards requests to it. A campaign through <see cref="ILeaderElection"/> remains possible.
+    /// </summary>
+    public LeaderElectionBuilder ObserveOnly()
+    {
+        Unbuilt.ObservesOnly = true;
+        return this;
+    }
+
     /// <exception cref="InvalidOperationException">The name has another kind of workload.</exception>
     internal LeaderElectionBuilder Add(LeaderWork work) => Registration.Workload is LeaderWorkload earlier
         ? SetWorkload(new LeaderWorkload([.. earlier.Works, work]))

@@ -17,7 +17,6 @@ public sealed partial class LeaderElectionBuilder
 
     private static readonly TimeSpan ReleaseTakes = TimeSpan.FromSeconds(5);
 
-    private bool _hasService;
     private bool _hasWorkload;
 
     internal LeaderElectionBuilder(IServiceCollection services, Registration registration)
@@ -110,7 +109,7 @@ public sealed partial class LeaderElectionBuilder
     {
         ArgumentNullException.ThrowIfNull(fence);
         Unbuilt.Fences = [.. Registration.Fences, provider => HostFence.Create(fence, provider, Name)];
-        return AddService();
+        return this;
     }
 
     /// <inheritdoc cref="WithFence(Func{IServiceProvider, IFence})" path="/summary"/>
@@ -153,13 +152,13 @@ public sealed partial class LeaderElectionBuilder
         _hasWorkload = true;
         Services.AddOptions<HostOptions>().PostConfigure<IOptionsMonitor<LeaderElectionOptions>>(
             (host, elections) => GiveTimeToDrain(host, elections, Name));
-        return AddService();
+        return this;
     }
 
     /// <summary>Adds the hosted service, which checks the fences and runs the workload.</summary>
     internal LeaderElectionBuilder AddService()
     {
-        if (_hasService) return this;
+        if (Registration.Service is { } added && Services.Contains(added)) return this;
         if (!Services.Any(service => service.ServiceType == typeof(DecoratorCheck)))
         {
             DecoratorCheck.AddTo(Services.AddSingleton<StartupGate>());
@@ -167,9 +166,8 @@ public sealed partial class LeaderElectionBuilder
             Services.Insert(0, ServiceDescriptor.Singleton<IHttpMessageHandlerBuilderFilter, SharedHandlerFilter>());
         }
 
-        Services.AddSingleton<IHostedService>(provider =>
-            provider.GetRequiredService<DecoratorCheck>().Watch(new(provider.GetRequiredKeyedService<HostedElection>(Name))));
-        _hasService = true;
+        Services.Add(Registration.Service = ServiceDescriptor.Singleton<IHostedService>(provider =>
+            provider.GetRequiredService<DecoratorCheck>().Watch(new(provider.GetRequiredKeyedService<HostedElection>(Name)))));
         return this;
     }
 

@@ -32,7 +32,10 @@ internal static class StartupChecks
         string election = hosted.Name;
         IEnumerable<string?> ofFilters = hosted.Registration.Filters.Select(filter => filter.Problem?.Invoke(hosted));
         IEnumerable<string> ofWorkload = hosted.Registration.Workload?.StartupProblems(hosted) ?? [];
-        string?[] found = [.. ofWorkload, .. ofFilters, hosted.WorkServices.CheckContainer()];
+        string? ofObserver = hosted.Registration is { ObservesOnly: true, Workload: { } other and not LeaderWorkload }
+            ? $"ObserveOnly is for a leader's work, but this is {other.Description}. Leave out that work, or check the election's Name first."
+            : null;
+        string?[] found = [.. ofWorkload, .. ofFilters, ofObserver, hosted.WorkServices.CheckContainer()];
         string[] problems = [.. found.OfType<string>().Select(problem => $"Election '{election}': {problem}")];
         if (problems.Length > 0) throw new BrokenOptionsException(election, typeof(LeaderElectionOptions), problems);
     }

@@ -51,10 +51,11 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        IWorkload? workload = hosted.Registration.Workload;
-        if (workload is null || hosted.Services.GetService<ManualRuns>() is not null || DocumentTool.IsRunning) return;
+        if (hosted.Registration.IsIdle || hosted.Services.GetService<ManualRuns>() is not null || DocumentTool.IsRunning) return;
         TimeSpan drainTimeout = _election.Options.DrainTimeout;
-        if (_host.ShutdownTimeout < drainTimeout) hosted.Logger.DrainCutShort(_election.Name, _host.ShutdownTimeout, drainTimeout);
+        IWorkload? workload = hosted.Registration.Workload;
+        if (workload is not null && _host.ShutdownTimeout < drainTimeout)
+            hosted.Logger.DrainCutShort(_election.Name, _host.ShutdownTimeout, drainTimeout);
         using CancellationTokenSource stopping = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
         await using CancellationTokenRegistration early =
             (_lifetime?.ApplicationStopping ?? default).Register(() => _ = stopping.CancelAsync());
@@ -63,6 +64,12 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
             if (_startup is not null && !await _startup.WaitAsync(stopping.Token)) return;
             // After a failed start, the host disposes of its services, and an error about them would hide the real one.
             stopping.Token.ThrowIfCancellationRequested();
+            if (workload is null)
+            {
+                await new LeaderWorkload([]).RunAsync(hosted, stopping.Token);
+                return;
+            }
+
             if (hosted.Registration.Application is HostedApplication application)
                 await hosted.Services.GetRequiredKeyedService<ApplicationCheck>(application.Name).WaitAsync(hosted, stopping.Token);
             _servers.Start(stoppingToken);

@@ -19,8 +19,14 @@ internal sealed class Registration(string name)
     /// <summary>Finds the backend's <see cref="IServiceOptions.DefaultLease"/>; null if the backend has no options.</summary>
     public Func<IServiceProvider, TimeSpan?>? FindDefaultLease { get; set; }
 
-    /// <summary>Null if the host runs nothing, and the application campaigns by itself.</summary>
+    /// <summary>Null if the application has added no work.</summary>
     public IWorkload? Workload { get; set; }
+
+    /// <summary>Whether the host never campaigns by itself.</summary>
+    public bool ObservesOnly { get; set; }
+
+    /// <summary>The hosted service that runs the workload. A test may have removed it from the services.</summary>
+    public ServiceDescriptor? Service { get; set; }
 
     /// <summary>One entry for each call of <c>WithFence</c>.</summary>
     public IReadOnlyList<Func<IServiceProvider, IFence>> Fences { get; set; } = [];

@@ -44,6 +44,8 @@ public sealed partial class Leadership
         campaign.Run = new RunContext(this);
     }
 
+    private partial bool IsCallersOwn() => (RunFlow.Current?.Run ?? RunFlow.Current?.Suppressed)?.Leadership == this;
+
     /// <summary>This reaches only the caller. Tasks that it has started keep the leadership, so their late writes are refused.</summary>
     partial void OnDisposing()
     {

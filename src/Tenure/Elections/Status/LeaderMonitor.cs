@@ -13,9 +13,17 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
     private static readonly TimeSpan FirstPoll = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _disposed = new();
+    private readonly CancellationTokenSource _observed = new();
+    private readonly Pulse _doubt = new(context.Runtime);
     private volatile Report? _last;
+    private volatile bool _isCutOff;
     private int _isPolling;
     private int _isObserving;
+
+    /// <summary>Fires when the backend has not responded for a lease. Null until somebody wants to be notified of that.</summary>
+    private ITimer? _silence;
+
+    private LeaderWatchers? _watchers;
 
     /// <summary>Raised after each poll that finds a leader.</summary>
     public event Action<LeaderInfo>? LeaderPolled;
@@ -33,6 +41,35 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
         }
     }
 
+    /// <summary>Whether the backend has not responded for a lease. It is known only after <see cref="WatchForSilence"/>.</summary>
+    public bool IsCutOff => _isCutOff;
+
+    /// <summary>Is cancelled by the first <see cref="StartObserving"/>.</summary>
+    public CancellationToken Observed => _observed.Token;
+
+    /// <summary>Is cancelled when <see cref="IsLeader"/> or <see cref="Leader"/> next changes.</summary>
+    public CancellationToken NextChange => Watchers.NextChange;
+
+    /// <summary>Is cancelled when this candidate's leadership next ends, or the candidate is next cut off.</summary>
+    public CancellationToken NextDoubt => _doubt.Next;
+
+    private LeaderWatchers Watchers => LazyInitializer.EnsureInitialized(ref _watchers, () => new(ReadState, context.Runtime));
+
+    public IAsyncEnumerable<LeaderState> WatchAsync(CancellationToken cancellationToken = default) =>
+        Watchers.WatchAsync(cancellationToken);
+
+    public async Task<bool> StepDownAsync(CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        if (health.Leadership is not { } leadership) return false;
+        await leadership.StepDownAsync(context, cancellationToken);
+        return true;
+    }
+
+    /// <summary>Whether this is the candidate's own leadership, which the backend may list after its end.</summary>
+    public bool HasEnded(LeaderInfo? leader) =>
+        health.LastLeadership is { LossReason: not null, Token: var own } && leader == new LeaderInfo(own.Holder, own.Number);
+
     public void StartPolling()
     {
         if (Interlocked.Exchange(ref _isPolling, 1) == 0) _ = context.Runtime.Run(PollAsync);
@@ -40,12 +77,55 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
 
     public ILeaderStatus StartObserving()
     {
-        StartPolling();
-        if (Interlocked.Exchange(ref _isObserving, 1) == 0) _ = context.Runtime.Run(ObserveAsync);
+        if (Interlocked.Exchange(ref _isObserving, 1) == 1) return this;
+        WatchForSilence();
+        Watchers.Publish();
+        _ = context.Runtime.Run(ObserveAsync);
+        _ = context.Runtime.CancelAsync(_observed);
         return this;
     }
 
-    public void Dispose() => _ = context.Runtime.CancelAsync(_disposed);
+    public void WatchForSilence()
+    {
+        if (_silence is not null) return;
+        ITimer timer = context.Runtime.Time.CreateTimer(_ => OnSilence(), null, context.Options.LeaseDuration, Timeout.InfiniteTimeSpan);
+        if (Interlocked.CompareExchange(ref _silence, timer, null) is not null) timer.Dispose();
+        StartPolling();
+    }
+
+    /// <summary>This candidate's leadership has begun or ended.</summary>
+    public void OnOwnChange(bool hasEnded)
+    {
+        // What was reported before the victory is about an earlier leader.
+        if (!hasEnded) _last = null;
+        OnContact();
+        if (hasEnded) _doubt.Raise();
+    }
+
+    public void Dispose()
+    {
+        _ = context.Runtime.CancelAsync(_disposed);
+        _silence?.Dispose();
+        _watchers?.Close();
+    }
+
+    private LeaderState ReadState() =>
+        health.Leadership is { Token: var own } ? new(IsLeader: true, new LeaderInfo(own.Holder, own.Number)) : new(IsLeader: false, Leader);
+
+    private void OnContact()
+    {
+        _isCutOff = false;
+        _silence?.Change(context.Options.LeaseDuration, Timeout.InfiniteTimeSpan);
+        _watchers?.Publish();
+    }
+
+    private void OnSilence()
+    {
+        if (IsLeader) return;
+        (_last, _isCutOff) = (null, true);
+        _watchers?.Publish();
+        _doubt.Raise();
+    }
 
     private async Task PollAsync()
     {
@@ -54,8 +134,10 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
         while (await context.Runtime.TryDelayAsync(delay, _disposed.Token))
         {
             // After a campaign was given up, only a poll can show that its error is over.
-            bool isNeeded = health.IsCampaigning || health.ServiceError is { IsFatal: false } || Volatile.Read(ref _isObserving) == 1;
+            bool isNeeded = health.IsCampaigning || health.ServiceError is { IsFatal: false } || _silence is not null;
             if (!IsLeader && isNeeded) await PollOnceAsync();
+            // A leader begins or ceases to wait for a group of its name without a signal.
+            _watchers?.Publish();
             delay = backend.Capabilities.UntilPoll(interval, context.Runtime.Clock);
         }
     }
@@ -70,6 +152,7 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
             health.PollSucceeded(leader);
             // What the observer has reported since the request was sent may be newer than the response.
             Interlocked.CompareExchange(ref _last, new Report(leader, context.Runtime.Time.GetTimestamp()), before);
+            OnContact();
             if (leader is not null) LeaderPolled?.Invoke(leader);
         }
         catch (Exception exception)
@@ -85,7 +168,10 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
             try
             {
                 await foreach (LeaderInfo? leader in backend.ObserveAsync(_disposed.Token))
+                {
                     _last = new Report(leader, context.Runtime.Time.GetTimestamp());
+                    OnContact();
+                }
             }
             catch (Exception)
             {

@@ -1,0 +1,92 @@
+using Microsoft.Extensions.Logging;
+using Tenure.Records;
+
+namespace Tenure;
+
+/// <summary>
+/// Lets a candidate take the election from the <i>reserves</i>: the hosts that take part without work. They campaign only while this
+/// record is open, and hand over when it is not. Every other candidate closes it while it waits. See docs/dev/adr/0098.
+/// </summary>
+/// <remarks>The content is <c>open</c> or <c>closed</c>. Only a reserve creates the record, so most elections have none.</remarks>
+internal sealed partial class ReserveRecord(LeaderElection election)
+{
+    public const string Key = "tenure-reserve";
+    public const string Open = "open";
+
+    private const string Closed = "closed";
+    private const int UnaskedEvent = 282;
+
+    /// <summary>A campaign without a rival has won by then, and needs no read.</summary>
+    private static readonly TimeSpan FirstRead = TimeSpan.FromSeconds(1);
+
+    private readonly ElectionRuntime _runtime = election.Runtime;
+    private readonly Pulse _ownCampaign = new(election.Runtime);
+    private bool _hasCampaigned;
+
+    /// <exception cref="NotSupportedException">The backend has no records.</exception>
+    public Document<string?> Document => field ??= new TextDocument(election.OpenRecord(Key));
+
+    /// <summary>Is cancelled when the application next campaigns with this candidate, which needs no record to see that.</summary>
+    public CancellationToken NextOwnCampaign => _ownCampaign.Next;
+
+    /// <summary>Whether the application has campaigned with this candidate.</summary>
+    public bool HasCampaigned => Volatile.Read(ref _hasCampaigned);
+
+    /// <summary>Whether this candidate campaigns or leads as a reserve.</summary>
+    public bool IsReserve { get; set; }
+
+    /// <summary>Makes this candidate's own reserve give way. Returns whether it led.</summary>
+    public bool StopOwnReserve()
+    {
+        bool hasLed = IsReserve && election.Health.Leadership is not null;
+        Volatile.Write(ref _hasCampaigned, true);
+        _ownCampaign.Raise();
+        return hasLed;
+    }
+
+    /// <summary>Keeps the record closed until the result is disposed of. The reads get rarer, down to one in each lease.</summary>
+    public IDisposable KeepClosed()
+    {
+        // A host that wins at once must still keep the reserves from following it.
+        bool isUrgent = IsReserve || (election.Journal.IsHosted && !HasCampaigned);
+        StopOwnReserve();
+        if (isUrgent) _ = _runtime.Run(() => TryCloseAsync(election.Disposed));
+
+        // The losers of a burst of jobs would all read in vain.
+        TimeSpan lease = election.Options.LeaseDuration;
+        TimeSpan pause = election.Context.IsShortLived ? election.Options.Terms.RenewEvery : FirstRead.AtMost(lease);
+        ITimer? timer = null;
+        timer = _runtime.Time.CreateTimer(_ => Close(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        timer.Change(pause, Timeout.InfiniteTimeSpan);
+        return timer;
+
+        void Close()
+        {
+            _ = _runtime.Run(() => TryCloseAsync(election.Disposed));
+            pause = (pause * 2).AtMost(lease);
+            timer!.Change(election.Backend.Capabilities.UntilPoll(pause, _runtime.Clock), Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    /// <summary>Returns true if this call has closed the record, so that a reserve may be about to hand over. It never fails.</summary>
+    public async Task<bool> TryCloseAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            Versioned<string?> seen = await Document.ReadAsync(cancellationToken);
+            return seen.State == Open && await Document.TryWriteAsync(Closed, seen.Version, cancellationToken) is not null;
+        }
+        catch (Exception exception)
+        {
+            // An election needs neither records nor a permission for them, and its campaign reports an outage.
+            bool isNews = exception is not NotSupportedException && !cancellationToken.IsCancellationRequested
+                && election.Health.ServiceError is null && election.Context.Family.IsFirstReport(UnaskedEvent);
+            if (isNews) ReservesUnasked(election.Context.Log, election.Name, OneLine.Of(exception.Message));
+            return false;
+        }
+    }
+
+    [LoggerMessage(UnaskedEvent, LogLevel.Information,
+        "Election '{Election}': cannot use the record " + Key + ", so a leader without work would not hand over: {Trouble}")]
+    private static partial void ReservesUnasked(ILogger logger, string election, string trouble);
+}

@@ -1,0 +1,207 @@
+using Tenure.Records;
+
+namespace Tenure;
+
+/// <summary>
+/// The campaigns of a host without work, which leads only while no other kind of candidate takes part: see <see cref="ReserveRecord"/>.
+/// </summary>
+internal sealed class ReserveCampaign
+{
+    private const int MaxFailures = 3;
+
+    private readonly LeaderElection _election;
+    private readonly ElectionRuntime _runtime;
+    private readonly ReserveRecord _record;
+    private readonly bool _servesRequests;
+
+    /// <summary>Is cancelled if the application has campaigned since this host last saw that nobody wants to lead.</summary>
+    private CancellationToken _ownCampaign;
+
+    private bool _hasHadTurn;
+    private bool _hasWarned;
+
+    /// <param name="election">The host's candidate.</param>
+    /// <param name="servesRequests">Whether requests wait for a leader. The host then campaigns even if it cannot use the record.</param>
+    public ReserveCampaign(LeaderElection election, bool servesRequests)
+    {
+        (_election, _runtime, _record, _servesRequests) = (election, election.Runtime, election.Reserves, servesRequests);
+        _ownCampaign = _record.NextOwnCampaign;
+        if (_record.HasCampaigned) _ownCampaign = new(canceled: true);
+        if (servesRequests) election.Monitor.StartObserving();
+    }
+
+    /// <summary>Returns a leadership that is handed over as soon as another kind of candidate waits.</summary>
+    public async Task<Leadership> RunAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            await WaitForTurnAsync(stopping);
+            _hasHadTurn = true;
+            if (await TryWinAsync(stopping) is { } leadership) return leadership;
+        }
+    }
+
+    /// <summary>Returns when the record is open, or when this host must do without it.</summary>
+    private async Task WaitForTurnAsync(CancellationToken stopping)
+    {
+        int failures = 0;
+        for (Backoff backoff = new(_election.Options.RetryDelay, _runtime); ; await backoff.PauseAsync(stopping))
+        {
+            Task opening = OpenAsync(stopping);
+            await opening.SuppressThrowing();
+            stopping.ThrowIfCancellationRequested();
+            if (opening.IsCompletedSuccessfully) return;
+
+            // Some services report a missing permission as transient. It shows in that the election itself can still be read.
+            Exception error = opening.Exception?.InnerException ?? new TimeoutException();
+            bool isTransient = error is LeaderElectionException { IsTransient: true } or TimeoutException;
+            failures = isTransient && !await CanReadLeaderAsync(stopping) ? 0 : failures + 1;
+            if (isTransient && failures < MaxFailures) continue;
+
+            await WaitUntilObservedAsync(stopping);
+            Warn(OneLine.Of(error.Message));
+            if (!_servesRequests) continue;
+            while (_ownCampaign.IsCancellationRequested) await StaysVacantAsync(stopping);
+            return;
+        }
+    }
+
+    private async Task OpenAsync(CancellationToken stopping)
+    {
+        // Another reserve opens the record before it wins, so this read must come first.
+        for (bool isNew = !_hasHadTurn && await IsNewElectionAsync(stopping); ; isNew = false)
+        {
+            Versioned<string?> seen = await _record.Document.ReadAsync(stopping);
+            bool isFree = !_ownCampaign.IsCancellationRequested;
+            if (isFree && seen.State == ReserveRecord.Open) return;
+            bool mayOpen = (isFree && isNew && seen.Version is null) || await StaysVacantAsync(stopping);
+            if (!mayOpen || seen.State == ReserveRecord.Open) continue;
+            if (await _record.Document.TryWriteAsync(ReserveRecord.Open, seen.Version, stopping) is not null) return;
+        }
+    }
+
+    private async Task<bool> CanReadLeaderAsync(CancellationToken stopping)
+    {
+        try
+        {
+            await _election.GetLeaderAsync(stopping);
+            return true;
+        }
+        catch (LeaderElectionException exception)
+        {
+            _election.Context.Failures.For(exception).CampaignFailed(_election.Name, exception.Message);
+            _election.Health.PollFailed(exception.Message);
+            _election.Monitor.StartPolling();
+            return false;
+        }
+    }
+
+    private void Warn(string trouble)
+    {
+        if (_hasWarned) return;
+        _hasWarned = true;
+        if (_servesRequests) _election.Context.Log.LeadsUnasked(_election.Name, trouble);
+        else _election.Context.Log.CannotBeReserve(_election.Name, trouble);
+    }
+
+    /// <summary>A leader that has left no record was no reserve, and may be a client that knows nothing of the record.</summary>
+    private async Task<bool> IsNewElectionAsync(CancellationToken stopping) =>
+        _election.Backend.Capabilities.ReadLastTokenAsync is { } readLastToken
+            ? await readLastToken(stopping) == 0
+            : await _election.GetLeaderAsync(stopping) is null;
+
+    /// <summary>Returns true if nobody has led for so long that no candidate waits, and false at the next change of the leader.</summary>
+    private async Task<bool> StaysVacantAsync(CancellationToken stopping)
+    {
+        await WaitUntilObservedAsync(stopping);
+        CancellationToken ownCampaign = _record.NextOwnCampaign;
+        using var changed = CancellationTokenSource.CreateLinkedTokenSource(_election.Monitor.NextChange, stopping);
+        TimeSpan vacancy = _election.Monitor.Leader is null ? Succession.MaxVacancy(_election) : Timeout.InfiniteTimeSpan;
+        bool isUnchanged = await _runtime.TryDelayAsync(vacancy, changed.Token);
+        stopping.ThrowIfCancellationRequested();
+        if (!isUnchanged || !await IsVacantAsync(stopping) || ownCampaign.IsCancellationRequested) return false;
+        _ownCampaign = ownCampaign;
+        return true;
+    }
+
+    /// <summary>The monitor also knows no leader while it is cut off, and reports that itself.</summary>
+    private async Task<bool> IsVacantAsync(CancellationToken stopping)
+    {
+        Task<LeaderInfo?> read = _election.GetLeaderAsync(stopping).AsTask();
+        await read.SuppressThrowing();
+        return read.IsCompletedSuccessfully && await read is null;
+    }
+
+    /// <summary>
+    /// An application that only takes locks leaves the election vacant most of the time. A reserve would delay each of its campaigns,
+    /// for a leadership that nobody asks about.
+    /// </summary>
+    private async Task WaitUntilObservedAsync(CancellationToken stopping)
+    {
+        await _runtime.WaitForCancellationAsync(_election.Monitor.Observed, stopping);
+        stopping.ThrowIfCancellationRequested();
+        _election.Health.ExpectsLeader = true;
+    }
+
+    /// <summary>Returns null if another kind of candidate has come first.</summary>
+    private async Task<Leadership?> TryWinAsync(CancellationToken stopping)
+    {
+        // Never disposed of: the leadership's callback uses it.
+        CancellationTokenSource over = new();
+        Leadership? leadership = null;
+        _record.IsReserve = true;
+        CancellationToken ownCampaign = _ownCampaign;
+        _ = _runtime.Run(() => WatchAsync(ownCampaign, over));
+        try
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, ownCampaign, stopping);
+            leadership = await _election.CampaignWithoutRequestAsync(either.Token);
+            leadership.WhenLost(End);
+            over.Token.UnsafeRegister(_ => leadership.HandOver(), state: null);
+            return leadership;
+        }
+        catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
+        {
+            return null;
+        }
+        finally
+        {
+            if (leadership is null) End();
+        }
+
+        void End()
+        {
+            _record.IsReserve = false;
+            _ = _runtime.CancelAsync(over);
+        }
+    }
+
+    /// <summary>Cancels <paramref name="over"/> when another kind of candidate waits, or could not say so.</summary>
+    private async Task WatchAsync(CancellationToken ownCampaign, CancellationTokenSource over)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, ownCampaign);
+        Task closing;
+        do
+        {
+            closing = WaitUntilClosedAsync(either.Token);
+            await closing.SuppressThrowing();
+        }
+        while (closing.Exception?.InnerException is { } error
+            && (_servesRequests || error is LeaderElectionException { IsTransient: true })
+            && await _runtime.TryDelayAsync(_election.Options.LeaseDuration, either.Token));
+
+        await _runtime.CancelAsync(over);
+    }
+
+    /// <summary>Also restores a lost record, because other candidates only close one that exists.</summary>
+    private async Task WaitUntilClosedAsync(CancellationToken cancellationToken)
+    {
+        Document<string?> record = _record.Document;
+        for (Versioned<string?> seen = await record.ReadAsync(cancellationToken); seen.State is null or ReserveRecord.Open;)
+        {
+            seen = seen.Version is null
+                ? await record.TryWriteAsync(ReserveRecord.Open, expected: null, cancellationToken) ?? await record.ReadAsync(cancellationToken)
+                : await record.ReadNextAsync(seen.Version, responded: null, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+
+namespace Tenure.Tests.Hosting;
+
+public sealed class HostWithoutWorkTests : Replicas
+{
+    [Fact]
+    public async Task It_leads_before_anybody_asks_and_another_follows_it()
+    {
+        IHost a = await StartAsync("a");
+        await a.BecomesAsync(HealthStatus.Healthy, "leads with token");
+        IHost b = await StartAsync("b");
+        await b.BecomesAsync(HealthStatus.Healthy, "stands by");
+
+        await a.StopAsync();
+
+        await b.BecomesAsync(HealthStatus.Healthy, "leads with token");
+    }
+
+    [Fact]
+    public async Task It_leads_only_while_no_host_with_work_takes_part()
+    {
+        IHost web = await StartAsync("web");
+        await LeadsAsync(web);
+        IHost a = await StartAsync("a", Work);
+        await LeadsAsync(a);
+        IHost b = await StartAsync("b", Work);
+        await b.BecomesAsync(HealthStatus.Healthy, "stands by");
+
+        await a.StopAsync();
+        await LeadsAsync(b);
+        (await web.HealthAsync()).Description.ShouldEndWith("is not campaigning");
+
+        await b.StopAsync();
+        await LeadsAsync(web);
+    }
+
+    [Fact]
+    public async Task It_does_not_queue_behind_a_leader_that_came_first()
+    {
+        IHost a = await StartAsync("a", Work);
+        await LeadsAsync(a);
+        IHost web = await StartAsync("web");
+
+        await Eventually.IsTrueAsync("it knows the leader", () => web.Get<ILeaderStatus>().Leader is not null);
+
+        (await web.Get<ILeaderElection>().OpenRecord(ReserveRecord.Key).ReadAsync(default)).ShouldBeNull();
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task It_gives_way_to_a_campaign_of_the_application_and_then_leads_again(bool isOwnHost, bool waits)
+    {
+        IHost a = await StartAsync("a");
+        await LeadsAsync(a);
+        ILeaderElection election = (isOwnHost ? a : await StartAsync("b")).Get<ILeaderElection>();
+        using CancellationTokenSource deadline = new(Eventually.Deadline);
+
+        Leadership? own = waits ? await election.CampaignAsync(deadline.Token) : await election.TryCampaignAsync(deadline.Token);
+
+        await own.ShouldNotBeNull().DisposeAsync();
+        await LeadsAsync(a);
+    }
+
+    [Fact]
+    public async Task It_gives_way_to_a_job_of_its_name()
+    {
+        IHost a = await StartAsync("a");
+        await LeadsAsync(a);
+        LeaderElection set = (await StartAsync("b", election => election.ObserveOnly())).Services.Election("work");
+        using LeaderElection visit = set.OpenSibling(new("work", set.Options, set.Runtime, set.Logger) { IsShortLived = true });
+
+        await using Leadership tick = await visit.CampaignAsync().AsTask().WaitAsync(Eventually.Deadline);
+
+        a.Get<ILeaderStatus>().IsLeader.ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Without_the_right_for_the_record_it_does_not_lead_and_says_so(bool isReportedAsTransient)
+    {
+        Lease = TimeSpan.FromSeconds(1);
+        Exception refusal = isReportedAsTransient ? new IOException("forbidden") : new UnauthorizedAccessException("forbidden");
+        Failure = (_, key) => key.Contains(ReserveRecord.Key, StringComparison.Ordinal) ? refusal : null;
+        IHost a = await StartAsync("a");
+        ILeaderStatus status = a.Get<ILeaderStatus>();
+
+        (await Log.WaitForAsync(nameof(LeaderLogMessages.CannotBeReserve))).ShouldContain("forbidden");
+        await a.BecomesAsync(HealthStatus.Degraded, "nobody has led");
+        status.IsLeader.ShouldBeFalse();
+
+        Failure = (_, _) => null;
+        await LeadsAsync(a);
+    }
+
+    [Fact]
+    public async Task It_reports_an_outage_at_its_start_and_leads_after_it()
+    {
+        Failure = (_, _) => new IOException("unreachable");
+        IHost a = await StartAsync("a");
+        await a.BecomesAsync(HealthStatus.Degraded, "unreachable");
+
+        Failure = (_, _) => null;
+
+        await a.BecomesAsync(HealthStatus.Healthy, "leads with token");
+    }
+
+    [Fact]
+    public async Task An_observer_runs_none_of_its_work_and_reports_that_nobody_does()
+    {
+        Lease = TimeSpan.FromSeconds(1);
+        IHost observer = await StartAsync("observer", election => Work(election.ObserveOnly()));
+        await observer.BecomesAsync(HealthStatus.Degraded, "nobody has led");
+
+        await StartAsync("a", Work);
+
+        await Eventually.IsTrueAsync("it knows the leader", () => observer.Get<ILeaderStatus>().Leader?.CandidateId == "a");
+    }
+
+    [Fact]
+    public async Task A_member_of_a_group_cannot_only_observe()
+    {
+        using IHost host = TestHost.Build(election => election.ObserveOnly().JoinGroup());
+
+        (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldContain("ObserveOnly is for a leader's work");
+    }
+}
