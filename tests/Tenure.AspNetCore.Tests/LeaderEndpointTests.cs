@@ -324,6 +324,7 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
         builder.Services.AddSingleton(_ => new StrongBox<Leadership?>(Leadership.Current));
         builder.Services.UseInMemoryElections(_elections)
             .AddLeaderElection("work", options => (options.CandidateId, options.Address) = (name, address))
+            .RunWhileLeader((_, _) => Task.CompletedTask)
             .ServeLeaderEndpoints(options =>
             {
                 options.Timeout = Eventually.Deadline;

@@ -27,7 +27,8 @@ public sealed class AddTenurePageTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void The_example_is_the_code_of_this_test() => new ManualPage("README.md").ShouldHaveItsCodeInThisFile();
+    public void The_example_is_the_code_of_this_test() => new ManualPage("README.md")
+        .ShouldHaveItsCodeIn("tests/Tenure.Manual.Tests/AddTenurePageTests.cs", "samples/LeaderService/Program.cs");
 
     [Fact]
     public async Task The_readme_runs_a_hosted_service_and_both_kinds_of_job()

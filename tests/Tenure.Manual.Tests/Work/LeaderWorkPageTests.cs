@@ -43,6 +43,24 @@ public sealed class LeaderWorkPageTests : IDisposable
     }
 
     [Fact]
+    public async Task An_observer_knows_the_leader_that_started_after_it()
+    {
+        WebApplicationBuilder builder = _shop.NewReplica(), other = _shop.NewReplica();
+        builder.Services.AddTenure<ShopContext>("shop").RunWhileLeader<CartExpiry>("expiry");
+        builder.Services.AddTenure<ShopContext>("shop").AddLeaderElection("expiry", election => election.ObserveOnly());
+        other.Services.AddTenure<ShopContext>("shop").AddLeaderElection("expiry");
+        await using WebApplication observer = builder.Build(), leader = other.Build();
+        ILeaderStatus status = observer.Services.GetRequiredService<ILeaderStatus>();
+
+        await observer.StartAsync();
+        await leader.StartAsync();
+
+        await Eventually.IsTrueAsync("it knows the leader", () => status.Leader is not null);
+        status.IsLeader.ShouldBeFalse();
+        await Task.WhenAll(observer.StopAsync(), leader.StopAsync());
+    }
+
+    [Fact]
     public async Task A_method_with_a_watchdog_writes_its_batches()
     {
         WebApplicationBuilder builder = _shop.NewReplica();

@@ -41,10 +41,7 @@ public sealed class RoutedPageTests : IDisposable
             builder.Services.AddSingleton<Prices>();
             builder.Services.AddTenure<ShopContext>("shop")
                 .RunWhileLeader<PriceFeed>("prices", (feed, token) => feed.ListenAsync(token))
-                .ConfigureElections(election =>
-                {
-                    if (election.Name == "prices") election.ServeLeaderEndpoints();
-                });
+                .AddLeaderElection("prices", election => election.ServeLeaderEndpoints());
             WebApplication app = builder.Build();
             app.MapGet("/prices", (Prices prices) => prices.Latest).RequireLeader();
             app.MapPost("/dapper", (DbConnection connection) => connection.ExecuteAsync("DELETE FROM Carts")).RequireLeader();

@@ -1,0 +1,47 @@
+using System.Text;
+using Tenure;
+
+var builder = WebApplication.CreateBuilder(args);
+builder.Services.AddLeaderElection("prices")
+    .UseLocal("elections")   // or another backend
+    .WithFence<FencedObject>()
+    .RunWhileLeader<PriceFeed>()
+    .ServeLeaderEndpoints();
+builder.Services.AddSingleton(services => new FencedObject(Latest(services)));
+builder.Services.AddHostedService<ChangeLog>();
+
+var app = builder.Build();
+if (args is ["provision", ..])
+{
+    await FencedObject.ProvisionAsync(Latest(app.Services), "prices");
+    return;
+}
+
+app.MapGet("/leader", (ILeaderStatus status) => new { status.IsLeader, status.Leader?.CandidateId });
+app.MapGet("/price", async (FencedObject price) => Encoding.UTF8.GetString(await price.ReadAsync() ?? []));
+app.MapPost("/step-down", (ILeaderStatus status) => status.StepDownAsync()).RequireLeader();
+app.Run();
+
+static IVersionedObject Latest(IServiceProvider services) =>
+    services.GetRequiredService<ILeaderElection>().OpenRecord("latest");
+
+sealed class PriceFeed(FencedObject price) : ILeaderWork
+{
+    public async Task RunAsync(Leadership leadership, CancellationToken lost)
+    {
+        while (true)
+        {
+            await price.WriteAsync(Encoding.UTF8.GetBytes($"{Random.Shared.Next(100)}"), leadership.Token, lost);
+            await Task.Delay(TimeSpan.FromSeconds(5), lost);
+        }
+    }
+}
+
+sealed class ChangeLog(ILeaderStatus status, ILogger<ChangeLog> logger) : BackgroundService
+{
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await foreach (LeaderState state in status.WatchAsync(stoppingToken))
+            logger.LogInformation("Leader: {Leader}", state.Leader?.CandidateId ?? "none");
+    }
+}
