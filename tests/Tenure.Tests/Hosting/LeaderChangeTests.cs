@@ -75,6 +75,25 @@ public sealed class LeaderChangeTests : Replicas
         (await a.Get<ILeaderStatus>().StepDownAsync()).ShouldBeFalse();
     }
 
+    [Fact]
+    public async Task A_standby_that_polls_follows_a_leader_that_steps_down()
+    {
+        // The leader waits a renewal interval for a successor, which must be enough on a busy machine.
+        static void Add(LeaderElectionBuilder election) => Work(election.Configure(options => options.RenewInterval = null));
+        IHost a = await StartAsync("a", Add);
+        await LeadsAsync(a);
+        IHost b = await StartAsync("b", Add);
+        await Eventually.IsTrueAsync("b stands by", () => b.Get<ILeaderStatus>().Leader is not null);
+
+        for ((IHost leader, IHost standby, int step) = (a, b, 0); step < 10; (leader, standby, step) = (standby, leader, step + 1))
+        {
+            (await leader.Get<ILeaderStatus>().StepDownAsync()).ShouldBeTrue();
+
+            await Eventually.IsTrueAsync("a leader", () => a.Get<ILeaderStatus>().IsLeader || b.Get<ILeaderStatus>().IsLeader);
+            standby.Get<ILeaderStatus>().IsLeader.ShouldBeTrue();
+        }
+    }
+
     private static Task<T> NextAsync<T>(IAsyncEnumerator<T> items) => UntilAsync(items, _ => true);
 
     private static async Task<T> UntilAsync<T>(IAsyncEnumerator<T> items, Func<T, bool> isAwaited)
