@@ -29,7 +29,7 @@ public sealed class SearchTests
         ShouldHold(
             (LeaseScene.Paused with
             {
-                Bounds = LeaseScene.Paused.Bounds with { Steps = 12, Late = 0, Pauses = 0 },
+                Bounds = LeaseScene.Paused.Bounds with { Steps = 15, Late = 0, Pauses = 0 },
             }).Run(MaxStates, progress: null),
             minStates: 1000);
 

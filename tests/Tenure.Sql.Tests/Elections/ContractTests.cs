@@ -27,15 +27,16 @@ public abstract class MySqlElectionContract(DatabaseOnServer database) : RecordE
 
     protected override async Task<IRemoteCoordinator> SharedAsync() => _shared ??= await StartAsync();
 
+    protected override async Task<IRemoteCoordinator> StartAsync() =>
+        new MySqlCoordinator(await database.MySqlServerAsync());
+
+    /// <summary>A write takes two round trips, because it first asks whether the row is locked and the server writable.</summary>
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
     [Trait("Category", "Long")]
-    public async Task A_leader_keeps_its_lease_while_responses_take_a_third_of_it(bool isSlowFromStart) =>
-        await SlowBackend.KeepsItsLeaderAsync(await SharedAsync(), isSlowFromStart);
-
-    protected override async Task<IRemoteCoordinator> StartAsync() =>
-        new MySqlCoordinator(await database.MySqlServerAsync());
+    public async Task A_leader_keeps_its_lease_while_responses_take_an_eighth_of_it(bool isSlowFromStart) =>
+        await SlowBackend.KeepsItsLeaderAsync(await SharedAsync(), isSlowFromStart, share: 8);
 }
 
 /// <summary>It has a server of its own, so that the collection need not wait for its leases.</summary>

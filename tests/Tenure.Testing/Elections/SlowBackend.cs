@@ -7,17 +7,18 @@ public static class SlowBackend
 {
     private static readonly TimeSpan Lease = new LeaderElectionOptions().LeaseDuration;
 
-    /// <summary>Each response takes a third of the lease.</summary>
+    /// <summary>Each response takes a share of the lease.</summary>
     /// <param name="coordinator">It must set no timeout.</param>
     /// <param name="isSlowFromStart">Otherwise the backend becomes slow under its leader.</param>
-    public static async Task KeepsItsLeaderAsync(IRemoteCoordinator coordinator, bool isSlowFromStart)
+    /// <param name="share">How many responses fit into the lease.</param>
+    public static async Task KeepsItsLeaderAsync(IRemoteCoordinator coordinator, bool isSlowFromStart, int share = 3)
     {
-        using Relay way = new(coordinator.Port) { Delay = isSlowFromStart ? Lease / 3 : TimeSpan.Zero };
+        using Relay way = new(coordinator.Port) { Delay = isSlowFromStart ? Lease / share : TimeSpan.Zero };
         using LeaderElection candidate = coordinator.CreateCandidate($"slow-{Guid.NewGuid():n}", new() { CandidateId = "a" }, way.Port);
         await using Leadership leadership = await candidate.CampaignAsync().AsTask().WaitAsync(Eventually.Deadline);
         if (!isSlowFromStart) await RenewedAsync(leadership);
 
-        way.Delay = Lease / 3;
+        way.Delay = Lease / share;
         for (int renewal = 0; renewal < 8; renewal++) await RenewedAsync(leadership);
         way.Delay = TimeSpan.Zero;
     }

@@ -185,6 +185,19 @@ public sealed class SharedLeaseTests : IDisposable
         _leases.Join("work", Lease).LeaseId.ShouldNotBe(first.LeaseId);
     }
 
+    /// <summary>Their renewals could arrive, and would keep the key of a former leader alive.</summary>
+    [Fact]
+    public async Task Newcomers_do_not_join_a_lease_that_was_not_confirmed_for_its_duration()
+    {
+        LeaseShare former = Standing();
+        await former.KeepAsync(default);
+
+        _time.Pause(Lease);
+        _leases.Join("work", Lease).LeaseId.ShouldBe(former.LeaseId);
+        _time.Pause(TimeSpan.FromSeconds(1));
+        _leases.Join("work", Lease).LeaseId.ShouldNotBe(former.LeaseId);
+    }
+
     private LeaseShare Standing()
     {
         LeaseShare share = _leases.Join("work", Lease);

@@ -62,6 +62,8 @@ internal sealed class LeaseSpace : ISearchSpace<LeaseState>
 
         for (int place = 0; place < Candidates; place++)
         {
+            if (RenewsBlindly(state, place))
+                return new Violation("blind-standby", $"n{place + 1} still renews long after its last response");
             if (!(place == 0 ? first : second)) continue;
             CampaignId campaign = _candidates.CampaignOf(state[place]);
             if (!_grantors[state.Grantor].Alive.Contains(GrantorTable.LeaseOf(place, campaign)))
@@ -127,6 +129,15 @@ internal sealed class LeaseSpace : ISearchSpace<LeaseState>
     {
         LeaseHolder holder = _candidates[state[place]];
         return holder.Stage is Stage.Leading or Stage.Draining && Read(state, place) < holder.Deadline;
+    }
+
+    /// <summary>Whether a waiting candidate has read its clock half a lease after its deadline, and has not given up.</summary>
+    private bool RenewsBlindly(LeaseState state, int place)
+    {
+        LeaseHolder holder = _candidates[state[place]];
+        MonotonicTime now = Read(state, place);
+        bool hasDeadline = holder.Stage == Stage.Standing && holder.Deadline != MonotonicTime.LongAgo;
+        return hasDeadline && now < holder.NextDeadline && now >= holder.Deadline + (LeaseClocks.Terms.Duration / 2);
     }
 
     private bool MayTimePass(LeaseState state) => state.Step < _bounds.Steps && OnTheirWay(state) <= _bounds.Late;
