@@ -13,7 +13,8 @@ internal static class GroupCandidates
     public static LeaderElection OpenSeat(this LeaderElection group, int number, bool isOwn)
     {
         DetailLog logger = new(group.Logger, keepsProblems: isOwn);
-        LeaderElection seat = group.OpenSibling(new(Seat.NameOf(group.Name, number), group.Options.WithoutTokensAbove(), group.Runtime, logger)
+        string name = Seat.NameOf(group.Name, number);
+        LeaderElection seat = group.OpenSibling(new(name, group.Options.WithoutTokensAbove(), group.Runtime, logger)
         {
             Instruments = isOwn ? group.Context.Instruments : Instruments.Disabled,
         });

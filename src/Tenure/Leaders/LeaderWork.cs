@@ -8,7 +8,7 @@ internal record LeaderWork(Func<WorkScope, Leadership, CancellationToken, Task> 
     /// <summary>Whether the work may go on for the drain timeout after its token was cancelled for a resignation.</summary>
     public bool Drains { get; init; }
 
-    /// <summary>Whether any leader can do it. A host that has no other work gives way to those that have.</summary>
+    /// <summary>Whether any leader can do it. A host that has no other work hands over to those that have.</summary>
     public bool OnlyServesRequests { get; init; }
 
     /// <summary>Whether it is the application's code itself. A work of the library filters the code that it calls.</summary>

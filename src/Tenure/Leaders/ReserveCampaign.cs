@@ -96,12 +96,12 @@ internal sealed class ReserveCampaign
         }
     }
 
-    private void Warn(string trouble)
+    private void Warn(string error)
     {
         if (_hasWarned) return;
         _hasWarned = true;
-        if (_servesRequests) _election.Context.Log.LeadsUnasked(_election.Name, trouble);
-        else _election.Context.Log.CannotBeReserve(_election.Name, trouble);
+        if (_servesRequests) _election.Context.Log.LeadsUnasked(_election.Name, error);
+        else _election.Context.Log.CannotBeReserve(_election.Name, error);
     }
 
     /// <summary>A leader that has left no record was no reserve, and may be a client that knows nothing of the record.</summary>
@@ -199,9 +199,8 @@ internal sealed class ReserveCampaign
         Document<string?> record = _record.Document;
         for (Versioned<string?> seen = await record.ReadAsync(cancellationToken); seen.State is null or ReserveRecord.Open;)
         {
-            seen = seen.Version is null
-                ? await record.TryWriteAsync(ReserveRecord.Open, expected: null, cancellationToken) ?? await record.ReadAsync(cancellationToken)
-                : await record.ReadNextAsync(seen.Version, responded: null, cancellationToken);
+            if (seen.Version is null) await record.TryWriteAsync(ReserveRecord.Open, expected: null, cancellationToken);
+            seen = await record.ReadNextAsync(seen.Version, responded: null, cancellationToken);
         }
     }
 }

@@ -115,7 +115,7 @@ public abstract class RoutedHosts : IAsyncLifetime
             using MemoryStream body = new();
             await context.Request.Body.CopyToAsync(body, context.RequestAborted);
             if (context.Request.Query.ContainsKey("resign")) await Leadership.Current!.ResignAsync();
-            if (context.Request.Query.ContainsKey("brief")) await Task.Delay(TimeSpan.FromMilliseconds(20), context.RequestAborted);
+            if (context.Request.Query.ContainsKey("held")) await Task.WhenAny(Released.Task.WaitAsync(Leadership.Current!.Lost));
             if (context.Request.Query.ContainsKey("slow")) await Released.Task.WaitAsync(context.RequestAborted);
             if (context.Request.Query.ContainsKey("deaf")) await Task.WhenAll(context.Response.Body.FlushAsync(), Released.Task);
             await context.Response.WriteAsync(setup.Respond?.Invoke(context.Request) ?? $"{setup.Name} {body.Length}");

@@ -31,7 +31,8 @@ public sealed class StepDownTests : RoutedHosts
     {
         WebApplication[] hosts = [await StartOwnerAsync(new("a")), await StartAsync(new("b")), await StartAsync(new("c"))];
         using CancellationTokenSource done = new();
-        Task<int[]> clients = Task.WhenAll(Enumerable.Range(0, 9).Select(client => SendAsync(hosts[client % hosts.Length])));
+        // Each host has a request that is open at each step-down, and a stream of short ones.
+        Task<int[]> clients = Task.WhenAll(hosts.SelectMany(host => (Task<int>[])[SendAsync(host, "acme?held"), SendAsync(host, "acme")]));
 
         for (int step = 0; step < TestRun.Choose(usual: 20, inLongRun: 100) && !clients.IsCompleted; step++)
         {
@@ -44,14 +45,15 @@ public sealed class StepDownTests : RoutedHosts
         }
 
         await done.CancelAsync();
+        Released.SetResult();
         (await clients).Sum().ShouldBe(Served);
 
-        async Task<int> SendAsync(WebApplication host)
+        async Task<int> SendAsync(WebApplication host, string path)
         {
             int sent = 0;
             for (; !done.IsCancellationRequested; sent++)
             {
-                (HttpStatusCode status, string body) = await PostAsync(host, "acme?brief");
+                (HttpStatusCode status, string body) = await PostAsync(host, path);
                 status.ShouldBe(HttpStatusCode.OK, body);
             }
 

@@ -55,7 +55,7 @@ public sealed class HostWithoutWorkTests : Replicas
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(false, false)]
-    public async Task It_gives_way_to_a_campaign_of_the_application_and_then_leads_again(bool isOwnHost, bool waits)
+    public async Task It_hands_over_to_a_campaign_of_the_application_and_then_leads_again(bool isOwnHost, bool waits)
     {
         IHost a = await StartAsync("a");
         await LeadsAsync(a);
@@ -69,7 +69,7 @@ public sealed class HostWithoutWorkTests : Replicas
     }
 
     [Fact]
-    public async Task It_gives_way_to_a_job_of_its_name()
+    public async Task It_hands_over_to_a_job_of_its_name()
     {
         IHost a = await StartAsync("a");
         await LeadsAsync(a);
@@ -129,6 +129,6 @@ public sealed class HostWithoutWorkTests : Replicas
     {
         using IHost host = TestHost.Build(election => election.ObserveOnly().JoinGroup());
 
-        (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldContain("ObserveOnly is for a leader's work");
+        (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldContain("ObserveOnly is for a leader");
     }
 }

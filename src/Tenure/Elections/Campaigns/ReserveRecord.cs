@@ -14,7 +14,6 @@ internal sealed partial class ReserveRecord(LeaderElection election)
     public const string Open = "open";
 
     private const string Closed = "closed";
-    private const int UnaskedEvent = 282;
 
     /// <summary>A campaign without a rival has won by then, and needs no read.</summary>
     private static readonly TimeSpan FirstRead = TimeSpan.FromSeconds(1);
@@ -35,7 +34,7 @@ internal sealed partial class ReserveRecord(LeaderElection election)
     /// <summary>Whether this candidate campaigns or leads as a reserve.</summary>
     public bool IsReserve { get; set; }
 
-    /// <summary>Makes this candidate's own reserve give way. Returns whether it led.</summary>
+    /// <summary>Makes this candidate's own reserve hand over. Returns whether it led.</summary>
     public bool StopOwnReserve()
     {
         bool hasLed = IsReserve && election.Health.Leadership is not null;
@@ -80,13 +79,13 @@ internal sealed partial class ReserveRecord(LeaderElection election)
         {
             // An election needs neither records nor a permission for them, and its campaign reports an outage.
             bool isNews = exception is not NotSupportedException && !cancellationToken.IsCancellationRequested
-                && election.Health.ServiceError is null && election.Context.Family.IsFirstReport(UnaskedEvent);
+                && election.Health.ServiceError is null && election.Context.Family.IsFirstReport(eventId: 282);
             if (isNews) ReservesUnasked(election.Context.Log, election.Name, OneLine.Of(exception.Message));
             return false;
         }
     }
 
-    [LoggerMessage(UnaskedEvent, LogLevel.Information,
+    [LoggerMessage(282, LogLevel.Information,
         "Election '{Election}': cannot use the record " + Key + ", so a leader without work would not hand over: {Trouble}")]
     private static partial void ReservesUnasked(ILogger logger, string election, string trouble);
 }

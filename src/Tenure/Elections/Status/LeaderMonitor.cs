@@ -109,8 +109,9 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
         _watchers?.Close();
     }
 
-    private LeaderState ReadState() =>
-        health.Leadership is { Token: var own } ? new(IsLeader: true, new LeaderInfo(own.Holder, own.Number)) : new(IsLeader: false, Leader);
+    private LeaderState ReadState() => health.Leadership is { Token: var own }
+        ? new(IsLeader: true, new LeaderInfo(own.Holder, own.Number))
+        : new(IsLeader: false, Leader);
 
     private void OnContact()
     {

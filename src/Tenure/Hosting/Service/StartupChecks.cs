@@ -33,7 +33,7 @@ internal static class StartupChecks
         IEnumerable<string?> ofFilters = hosted.Registration.Filters.Select(filter => filter.Problem?.Invoke(hosted));
         IEnumerable<string> ofWorkload = hosted.Registration.Workload?.StartupProblems(hosted) ?? [];
         string? ofObserver = hosted.Registration is { ObservesOnly: true, Workload: { } other and not LeaderWorkload }
-            ? $"ObserveOnly is for a leader's work, but this is {other.Description}. Leave out that work, or check the election's Name first."
+            ? $"ObserveOnly is for a leader, but this is {other.Description}. Leave out that work, or call it for other names."
             : null;
         string?[] found = [.. ofWorkload, .. ofFilters, ofObserver, hosted.WorkServices.CheckContainer()];
         string[] problems = [.. found.OfType<string>().Select(problem => $"Election '{election}': {problem}")];
