@@ -5,6 +5,9 @@ using System.Text.Json;
 
 namespace Tenure.Hosting.Tests.Resumption;
 
+/// <summary>From the call of lasting work until its return, on the machine's monotonic clock.</summary>
+internal sealed record WorkSpan(string Scope, string Replica, long Begin, long End);
+
 /// <summary>
 /// The work of a replica: each transaction takes a number from one counter, and adds an <see cref="Entry"/> with it.
 /// The drill brings it to a moment by requests on the standard input. Each response begins with its request.
@@ -22,6 +25,9 @@ internal sealed class Clerk(DrillRow row)
 
     /// <summary>Responds when the replica is to fail, with the Unix time until which each lasting leadership is valid.</summary>
     public const string Cue = "cue";
+
+    /// <summary>Begins the line that says when lasting work has begun or ended. It is no request.</summary>
+    public const string Span = "span";
 
     private readonly ConcurrentDictionary<Leadership, bool> _lasting = [];
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -62,6 +68,8 @@ internal sealed class Clerk(DrillRow row)
         (SqlFence fence, DbDataSource database) = (services.GetRequiredService<SqlFence>(), services.GetRequiredService<DbDataSource>());
         using PeriodicTimer timer = new(row.Period);
         _lasting[leadership] = true;
+        WorkSpan span = new(leadership.Token.Scope, leadership.Token.Holder!, Stopwatch.GetTimestamp(), long.MaxValue);
+        Console.WriteLine(Span + JsonSerializer.Serialize(span));
         try
         {
             do
@@ -74,6 +82,7 @@ internal sealed class Clerk(DrillRow row)
         finally
         {
             _lasting.TryRemove(leadership, out _);
+            Console.WriteLine(Span + JsonSerializer.Serialize(span with { End = Stopwatch.GetTimestamp() }));
         }
     }
 

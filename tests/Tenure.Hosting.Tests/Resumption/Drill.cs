@@ -1,9 +1,8 @@
 using System.Text.Json;
-using Tenure.Redis.Tests;
 
 namespace Tenure.Hosting.Tests.Resumption;
 
-/// <summary>Runs one row: starts two replicas, lets one fail, and judges what the database then has.</summary>
+/// <summary>Runs one row: starts the replicas, causes the failure, and judges what the database then has.</summary>
 /// <param name="row">The row.</param>
 /// <param name="name">A name that no other row has.</param>
 /// <param name="lease">The lease of all elections.</param>
@@ -14,11 +13,11 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
 
     private readonly List<Replica> _replicas = [];
     private DrillDatabase _database = null!;
-    private RedisServer? _redis;
+    private DrillBackend _backend = null!;
+    private DrillBackend? _ownBackend;
     private LaggingCluster? _cluster;
 
-    /// <summary>The promise, in seconds.</summary>
-    public double Bound => lease.TotalSeconds + 5;
+    public double Bound => row.Bound(lease);
 
     /// <summary>The seconds from the failure until each scope had written again; infinite after three times the bound.</summary>
     public double Time { get; private set; } = double.NaN;
@@ -26,7 +25,7 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
     /// <summary>The end of each replica's log, without the lines that each run of a job causes.</summary>
     public string Logs => string.Join('\n', _replicas.SelectMany(replica => replica.Log
         .Where(line => !row.HasTenants || !line.Contains(" info: ", StringComparison.Ordinal))
-        .Where(line => !line.StartsWith("   at ", StringComparison.Ordinal))
+        .Where(line => !line.StartsWith("   at ", StringComparison.Ordinal) && !IsSpan(line))
         .TakeLast(30)
         .Select(line => $"    {replica.Id}: {line[..Math.Min(line.Length, 400)]}")));
 
@@ -36,12 +35,13 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
         await UntilSteadyAsync();
         Replica victim = await ChooseVictimAsync();
         Replica survivor = _replicas.Single(replica => replica != victim);
+        if (row.Failure == Failure.LostResponsesOfStandby) await AddSecondStandbyAsync();
         await survivor.RequestAsync(Clerk.Release);
         if (row.Moment == Moment.FullSlots) await survivor.RequestAsync(Clerk.Fill);
         if (_cluster is not null) await _cluster.LagAsync(_replicas.IndexOf(survivor));
 
         var validUntil = JsonSerializer.Deserialize<Dictionary<string, double>>(await victim.RequestAsync(Clerk.Cue))!;
-        await FailAsync(victim);
+        await FailAsync(victim, survivor);
         double failed = await _database.NowAsync();
 
         double resumed = row.Failure == Failure.ResetWithoutRetry
@@ -52,8 +52,11 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
 
         List<Entry> entries = await _database.ReadAsync();
         ShouldBeInOrder(entries);
+        if (row.HitsBackend) WorksShouldNotOverlap(killed: row.Failure == Failure.SlowResponsesInKill ? victim : null);
+
         // A replica that lives may release its leases early.
-        if (!row.Resets && row.Failure is not (Failure.LostKeys or Failure.LagInStop))
+        if (!row.Resets && (!row.HitsBackend || row.Failure == Failure.SlowResponsesInKill)
+            && row.Failure is not (Failure.LostKeys or Failure.LagInStop))
         {
             entries.Where(entry => entry.Replica == survivor.Id && entry.Time > failed)
                 .Where(entry => entry.Time < validUntil.GetValueOrDefault(entry.Scope))
@@ -66,8 +69,8 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
 
     public async ValueTask DisposeAsync()
     {
-        foreach (IAsyncDisposable each in _replicas.Concat<IAsyncDisposable?>([_redis, _cluster, _database]).OfType<IAsyncDisposable>())
-            await each.DisposeAsync();
+        IAsyncDisposable?[] own = [.. _replicas, _ownBackend, _cluster, _database];
+        foreach (IAsyncDisposable each in own.OfType<IAsyncDisposable>()) await each.DisposeAsync();
         if (_database is not null) await servers.DropDatabaseAsync(row.WritesToPostgres, name);
     }
 
@@ -87,28 +90,52 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
 
     private static bool Holds(Replica replica) => replica.Log.Contains(Clerk.Hold);
 
+    private static bool IsSpan(string line) => line.StartsWith(Clerk.Span, StringComparison.Ordinal);
+
+    /// <summary>The fence would hide two works at once from the database, so the replicas report when theirs run.</summary>
+    private void WorksShouldNotOverlap(Replica? killed)
+    {
+        WorkSpan[] spans = [.. _replicas.Where(replica => replica != killed).SelectMany(replica => replica.Log).Where(IsSpan)
+            .Select(line => JsonSerializer.Deserialize<WorkSpan>(line[Clerk.Span.Length..])!)
+            .GroupBy(span => span with { End = 0 }, (_, reports) => reports.Last())];
+        spans.ShouldNotBeEmpty();
+        spans.OrderBy(span => span.Begin).GroupBy(span => span.Scope).SelectMany(scope => scope.Zip(scope.Skip(1)))
+            .Where(pair => pair.Second.Begin < pair.First.End)
+            .ShouldBeEmpty("Two works have run at once.");
+    }
+
     private async Task StartAsync()
     {
+        // A row that harms its backend cannot share it.
+        if (row.HitsServer || row.LosesKeys) _ownBackend = await DrillBackend.StartAsync(row);
+        _backend = _ownBackend ?? await servers.BackendAsync(row);
         await servers.Starts.WaitAsync();
         try
         {
             _database = await servers.CreateDatabaseAsync(row.WritesToPostgres, name);
             await _database.CreateTablesAsync(row.Work == Work.Group ? new() { Groups = [name] } : new() { Fences = [name] });
-            if (row.Backend == Backend.Redis) _redis = await RedisServer.StartAsync();
             if (row.Lags) _cluster = await LaggingCluster.StartAsync();
-            foreach (string id in (string[])["a", "b"])
-            {
-                int backend = _redis?.Port ?? _cluster?.ClientPortOf(_replicas.Count)
-                    ?? (row.Backend == Backend.Serve ? await servers.ServePortAsync() : _database.Port);
-                _replicas.Add(new Replica(new ReplicaSettings(row, name, id, lease, _database.Port, backend)));
-            }
-
+            StartReplica("a");
+            StartReplica("b");
             await Eventually.IsTrueAsync("both replicas have logged", () => _replicas.All(replica => replica.Log.Any()));
         }
         finally
         {
             servers.Starts.Release();
         }
+    }
+
+    private void StartReplica(string id)
+    {
+        int[] ports = _cluster is null ? _backend.Ports ?? [_database.Port] : [_cluster.ClientPortOf(_replicas.Count)];
+        _replicas.Add(new Replica(new ReplicaSettings(row, name, id, lease, _database.Port, ports), _backend));
+    }
+
+    /// <summary>It starts after the first one stands by, so it is behind that in the backend's queue.</summary>
+    private Task AddSecondStandbyAsync()
+    {
+        StartReplica("c");
+        return UntilAsync("a second standby", _ => HasLogged(_replicas[^1], "[23]"));
     }
 
     /// <summary>Waits until all work runs, and the other replica stands by or has its share.</summary>
@@ -141,13 +168,18 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
         return await Eventually.HasAsync("a replica holds the counter", _ => Task.FromResult(_replicas.Find(Holds)));
     }
 
-    private async Task FailAsync(Replica victim)
+    private async Task FailAsync(Replica victim, Replica survivor)
     {
+        if (row.Failure is Failure.LostRequests) victim.ToBackend.ForEach(wire => wire.Lose(Direction.Requests));
+        if (row.Failure is Failure.LostResponses) victim.ToBackend.ForEach(wire => wire.Lose(Direction.Responses));
+        if (row.Failure is Failure.LostResponsesOfStandby) survivor.ToBackend.ForEach(wire => wire.Lose(Direction.Responses));
+        if (row.IsSlow) _replicas.ForEach(replica => replica.ToBackend.ForEach(wire => wire.DelayResponses(lease / 3)));
+        if (row.HitsServer) await _backend.SignalLeaderAsync(row.Failure == Failure.ServerKill ? Signal.Kill : Signal.Stop);
         if (row.Failure is Failure.Pause or Failure.Vanish or Failure.LostKeysInPause) victim.Send(Signal.Stop);
         if (row.Failure is Failure.Vanish || row.Resets) victim.ResetConnections();
-        if (row.Failure is Failure.Kill or Failure.Vanish or Failure.Lag) victim.Send(Signal.Kill);
-        if (row.Failure is Failure.LagInStop) victim.Send(Signal.Terminate);
-        if (row.LosesKeys) (await _redis!.CliAsync("flushdb")).Trim().ShouldBe("OK");
+        if (row.Failure is Failure.Kill or Failure.Vanish or Failure.Lag or Failure.SlowResponsesInKill) victim.Send(Signal.Kill);
+        if (row.Failure is Failure.LagInStop or Failure.LostResponsesOfStandby) victim.Send(Signal.Terminate);
+        if (row.LosesKeys) await _backend.LoseKeysAsync();
         if (row.Failure is Failure.LostKeys || row.Resets) await victim.SendAsync(Clerk.Release);
     }
 
@@ -178,11 +210,15 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
             {
                 bool isOver = await _database.NowAsync() > failed + (3 * Bound);
                 IEnumerable<Entry> later = (await _database.ReadAsync()).Where(entry => entry.Time > since);
+                if (row.HitsBackend) later = later.GroupBy(entry => (entry.Scope, entry.Token)).Where(Lasts).SelectMany(term => term);
                 firsts = [.. later.DistinctBy(entry => entry.Scope).Select(entry => entry.Time)];
                 return isOver || firsts.Length == row.Scopes;
             },
             PollInterval);
         return firsts.Length == row.Scopes ? firsts.Max() : double.PositiveInfinity;
+
+        // A leader writes on for a while without its backend, so only one that has outlasted a lease is known to work.
+        bool Lasts(IEnumerable<Entry> term) => term.Last().Time - term.First().Time > lease.TotalSeconds;
     }
 
     private Task UntilAsync(string what, Func<List<Entry>, bool> condition) => Eventually.IsTrueAsync(

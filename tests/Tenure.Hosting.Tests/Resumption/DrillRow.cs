@@ -27,6 +27,27 @@ internal enum Failure
 
     /// <summary>A reset, after which the failed jobs do not run for an hour. So only the end of their locks is timed.</summary>
     ResetWithoutRetry,
+
+    /// <summary>The leader's requests reach the backend, and no response returns.</summary>
+    LostResponses,
+
+    /// <summary>No request of the leader reaches the backend, and what that sends still arrives.</summary>
+    LostRequests,
+
+    /// <summary>The leader stops, while the first of two standbys gets no responses.</summary>
+    LostResponsesOfStandby,
+
+    /// <summary>Each response to each replica takes a third of the lease.</summary>
+    SlowResponses,
+
+    /// <summary>Besides, the leader is killed.</summary>
+    SlowResponsesInKill,
+
+    /// <summary>The leading one of the backend's three servers is killed. For Kubernetes, it is the leader of its etcd.</summary>
+    ServerKill,
+
+    /// <summary>That server is paused, so its connections stay open.</summary>
+    ServerPause,
 }
 
 internal enum Moment
@@ -45,7 +66,7 @@ internal enum Moment
 
 internal enum Work { Leader, Set, AtomicSet, Group, Steps, PlainCampaign }
 
-internal enum Backend { Postgres, MariaDb, Redis, Serve }
+internal enum Backend { Postgres, MariaDb, Redis, Serve, Etcd, ZooKeeper, Consul, Kubernetes, S3, AzureBlobs }
 
 /// <summary>One row of the drill's table.</summary>
 internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backend Backend)
@@ -59,7 +80,7 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
         where row.HasMeaning
         select row;
 
-    /// <summary>Beside Redis and <c>tenure serve</c>, the work's database alternates from row to row.</summary>
+    /// <summary>Beside a backend that is no SQL database, the work's database alternates from row to row.</summary>
     public bool WritesToPostgres =>
         Backend == Backend.Postgres || (Backend != Backend.MariaDb && ((int)Failure + (int)Moment + (int)Work) % 2 == 0);
 
@@ -72,6 +93,15 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
     public bool Resets => Failure is Failure.Reset or Failure.ResetWithoutRetry;
 
     public bool Lags => Failure is Failure.Lag or Failure.LagInStop;
+
+    public bool IsSlow => Failure is Failure.SlowResponses or Failure.SlowResponsesInKill;
+
+    public bool HitsLink => IsSlow || Failure is Failure.LostResponses or Failure.LostRequests or Failure.LostResponsesOfStandby;
+
+    public bool HitsServer => Failure is Failure.ServerKill or Failure.ServerPause;
+
+    /// <summary>Whether the fault lasts, and lies between the election and its backend. The work still reaches its database.</summary>
+    public bool HitsBackend => HitsLink || HitsServer;
 
     /// <summary>How many leaderships the work has: one for each tenant or step.</summary>
     public int Scopes => Work switch
@@ -103,7 +133,25 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
         // A replica that stops finishes its transactions first, and a set then has no lease to resign.
         && (Failure != Failure.LagInStop || (Moment == Moment.Idle && Work is not (Work.Set or Work.AtomicSet)))
         // Only a job can wait for long before it runs again.
-        && (Failure != Failure.ResetWithoutRetry || (Moment == Moment.Holding && Work is Work.Set or Work.AtomicSet));
+        && (Failure != Failure.ResetWithoutRetry || (Moment == Moment.Holding && Work is Work.Set or Work.AtomicSet))
+        // Only lasting work shows that a leadership survives on a bad link. A group also has a record and watches to lose.
+        && (!HitsBackend || (Moment == Moment.Idle && (Work == Work.Leader || (Work == Work.Group && Failure == Failure.LostResponses))))
+        && (!HitsServer || Backend is >= Backend.Serve and <= Backend.Kubernetes)
+        // The host's part is the same on all backends, so the further ones run its other kinds of work only in the hardest case.
+        && (Backend <= Backend.Serve || Work == Work.Leader || HitsBackend || (Failure, Moment) is (Failure.Pause, Moment.Holding));
+
+    /// <summary>The promise, in seconds.</summary>
+    public double Bound(TimeSpan lease)
+    {
+        // Consul ends a session after twice its TTL, and then keeps the lock closed for its lock-delay.
+        double takeover = (Backend == Backend.Consul ? (2 * lease.TotalSeconds) + 15 : lease.TotalSeconds) + 5;
+
+        // A successor needs up to six responses in a row: three for a new connection, and three to read, write and confirm.
+        if (IsSlow) return takeover + (6 * lease.TotalSeconds / 3);
+
+        // The backend's new leader restarts all leases. Its followers wait up to 10 s for the former one, or 2 s on etcd's API.
+        return takeover + (!HitsServer ? 0 : Backend is Backend.ZooKeeper or Backend.Consul ? 10 : 2);
+    }
 
     public override string ToString() =>
         $"{Failure}/{Moment}/{Work}/{Backend}{(Backend < Backend.Redis ? "" : WritesToPostgres ? "+Postgres" : "+MariaDb")}";

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MySqlConnector;
 
 namespace Tenure.Hosting.Tests.Resumption;
@@ -7,12 +8,13 @@ internal sealed class DrillServers : IAsyncDisposable
 {
     private readonly Lazy<Task<PostgresServer>> _postgres = new(StartPostgresAsync);
     private readonly Lazy<Task<MySqlServer>> _mariaDb = new(MySqlServer.StartMariaDbAsync);
-    private readonly Lazy<Task<TenureCluster>> _serve = new(() => TenureCluster.StartAsync(new(InMemory: true)));
+    private readonly ConcurrentDictionary<Backend, Lazy<Task<DrillBackend>>> _backends = [];
 
     /// <summary>The rows start their processes in turn, so that the starts leave a core to the rows that measure.</summary>
     public SemaphoreSlim Starts { get; } = new(1);
 
-    public async Task<int> ServePortAsync() => new Uri((await _serve.Value).Endpoints).Port;
+    public Task<DrillBackend> BackendAsync(DrillRow row) =>
+        _backends.GetOrAdd(row.Backend, _ => new(() => DrillBackend.StartAsync(row))).Value;
 
     public async Task<DrillDatabase> CreateDatabaseAsync(bool isPostgres, string name)
     {
@@ -40,7 +42,7 @@ internal sealed class DrillServers : IAsyncDisposable
     {
         await StopAsync(_postgres);
         await StopAsync(_mariaDb);
-        await StopAsync(_serve);
+        foreach (Lazy<Task<DrillBackend>> backend in _backends.Values) await StopAsync(backend);
         Starts.Dispose();
 
         static async Task StopAsync<T>(Lazy<Task<T>> server)

@@ -11,7 +11,8 @@ internal sealed class PlainCampaign(ReplicaSettings settings, Clerk clerk, IServ
     {
         LeaderElectionOptions options = new();
         settings.Configure(options);
-        EtcdOptions etcd = new() { Endpoints = { settings.Endpoint } };
+        EtcdOptions etcd = new();
+        settings.Configure(etcd);
         using LeaderElection election = LeaderElection.CreateEtcd(settings.Name, etcd, options);
         _ = ReportAsync(election, stoppingToken);
         while (true)

@@ -6,19 +6,22 @@ namespace Tenure.Hosting.Tests.Resumption;
 internal sealed class Replica : IAsyncDisposable
 {
     private readonly Wire _toDatabase;
-    private readonly Wire _toBackend;
     private readonly ChildProcess _process;
 
-    public Replica(ReplicaSettings settings)
+    public Replica(ReplicaSettings settings, DrillBackend backend)
     {
         Id = settings.Id;
         _toDatabase = new Wire(settings.DatabasePort);
-        _toBackend = new Wire(settings.BackendPort);
-        string wired = JsonSerializer.Serialize(settings with { DatabasePort = _toDatabase.Port, BackendPort = _toBackend.Port });
+        ToBackend = [.. settings.BackendPorts.Select(port => new Wire(port))];
+        int[] ports = [.. ToBackend.Select(wire => wire.Port)];
+        string wired = JsonSerializer.Serialize(
+            settings with { DatabasePort = _toDatabase.Port, BackendPorts = ports, KubeConfig = backend.WriteKubeConfig(ports[0]) });
         _process = ChildProcess.Start("dotnet", [typeof(Replica).Assembly.Location, wired]);
     }
 
     public string Id { get; }
+
+    public List<Wire> ToBackend { get; }
 
     public IEnumerable<string> Log => _process.Output.Lines.Concat(_process.Errors.Lines);
 
@@ -39,13 +42,13 @@ internal sealed class Replica : IAsyncDisposable
     public void ResetConnections()
     {
         _toDatabase.ResetClients();
-        _toBackend.ResetClients();
+        ToBackend.ForEach(wire => wire.ResetClients());
     }
 
     public async ValueTask DisposeAsync()
     {
         await _process.DisposeAsync();
         _toDatabase.Dispose();
-        _toBackend.Dispose();
+        ToBackend.ForEach(wire => wire.Dispose());
     }
 }

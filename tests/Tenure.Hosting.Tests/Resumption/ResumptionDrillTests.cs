@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Tenure.Hosting.Tests.Resumption;
 
 /// <summary>
-/// One lease and five seconds after a failed replica's last renewal, its locks are gone and its work runs again.
+/// Within the backend's stated time after a failure, the former leader's locks are gone and its work runs again, never twice.
 /// TENURE_DRILL_LEASE sets the lease in seconds, and TENURE_DRILL_ROWS is a regular expression for the rows' names.
 /// </summary>
 [Trait("Category", "Liveness")]
@@ -36,6 +36,13 @@ public sealed class ResumptionDrillTests(ITestOutputHelper output)
         new(Failure.Vanish, Moment.FullSlots, Work.Group, Backend.MariaDb),
         new(Failure.Reset, Moment.Holding, Work.Group, Backend.Postgres),
         new(Failure.ResetWithoutRetry, Moment.Holding, Work.Set, Backend.Postgres),
+        new(Failure.LostResponses, Moment.Idle, Work.Leader, Backend.ZooKeeper),
+        new(Failure.LostRequests, Moment.Idle, Work.Leader, Backend.Kubernetes),
+        new(Failure.LostResponsesOfStandby, Moment.Idle, Work.Leader, Backend.Etcd),
+        new(Failure.SlowResponses, Moment.Idle, Work.Leader, Backend.AzureBlobs),
+        new(Failure.SlowResponsesInKill, Moment.Idle, Work.Leader, Backend.S3),
+        new(Failure.ServerKill, Moment.Idle, Work.Leader, Backend.Consul),
+        new(Failure.ServerPause, Moment.Idle, Work.Leader, Backend.Etcd),
     ];
 
     [SkippableFact]

@@ -4,7 +4,11 @@ using System.Net.Sockets;
 
 namespace Tenure.Hosting.Tests.Resumption;
 
-/// <summary>A stand-in for the network before a server. It can become slow, and reset its connections on one side.</summary>
+internal enum Direction { Requests, Responses }
+
+/// <summary>
+/// A stand-in for the network before a server. It can become slow, lose one direction, and reset its connections on one side.
+/// </summary>
 internal sealed class Wire : IDisposable
 {
     /// <summary>A slow connection passes one piece in each interval, which is 64 KiB/s.</summary>
@@ -16,7 +20,9 @@ internal sealed class Wire : IDisposable
     private readonly ConcurrentQueue<Socket> _abandoned = [];
     private readonly TcpListener _listener;
     private readonly int _server;
+    private readonly ConcurrentDictionary<Direction, bool> _lost = [];
     private volatile bool _isSlow;
+    private volatile int _responseDelayMs;
 
     public Wire(int server, int port = 0)
     {
@@ -29,6 +35,11 @@ internal sealed class Wire : IDisposable
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     public void SlowDown() => _isSlow = true;
+
+    public void DelayResponses(TimeSpan delay) => _responseDelayMs = (int)delay.TotalMilliseconds;
+
+    /// <summary>Loses all bytes in this direction and the end of its stream. New connections are still accepted, as by a proxy.</summary>
+    public void Lose(Direction direction) => _lost[direction] = true;
 
     /// <summary>Resets each connection for its client. The server is not notified, and new connections pass.</summary>
     public void ResetClients()
@@ -61,7 +72,10 @@ internal sealed class Wire : IDisposable
         try
         {
             await server.ConnectAsync(IPAddress.Loopback, _server);
-            await Task.WhenAny(CopyAsync(client, server), CopyAsync(server, client));
+            Task requests = CopyAsync(client, server, Direction.Requests), responses = CopyAsync(server, client, Direction.Responses);
+            await Task.WhenAny(requests, responses);
+            if (_lost.ContainsKey(Direction.Requests)) await responses;
+            if (_lost.ContainsKey(Direction.Responses)) await requests;
         }
         finally
         {
@@ -70,13 +84,28 @@ internal sealed class Wire : IDisposable
         }
     }
 
-    private async Task CopyAsync(Socket from, Socket to)
+    private async Task CopyAsync(Socket from, Socket to, Direction direction)
     {
+        Task sent = Task.CompletedTask;
         byte[] buffer = new byte[16 * SlowPiece];
         while (await from.ReceiveAsync(buffer.AsMemory(0, _isSlow ? SlowPiece : buffer.Length)) is var length and > 0)
         {
             if (_isSlow) await Task.Delay(SlowInterval * length / SlowPiece);
-            await to.SendAsync(buffer.AsMemory(0, length));
+            if (_lost.ContainsKey(direction)) continue;
+            int delayMs = direction == Direction.Responses ? _responseDelayMs : 0;
+            sent = SendAsync(buffer[..length], after: Task.WhenAll(sent, Task.Delay(delayMs)));
+
+            // Waiting for a delayed piece would add its delay to that of the next one.
+            if (delayMs == 0) await sent;
+        }
+
+        await sent;
+
+        // Only the copy that receives from a broken socket may end, because the news of it can be lost too.
+        async Task SendAsync(byte[] piece, Task after)
+        {
+            await after;
+            await ((Task)to.SendAsync(piece)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -10,15 +10,16 @@ namespace Tenure.Kubernetes.Tests.Servers;
 internal sealed class RealApiServer : ApiServer
 {
     private readonly string _program;
+    private readonly string? _etcd;
     private readonly PortLease _storagePort = PortLease.Take(), _peerPort = PortLease.Take();
     private readonly TempFolder _data = new(inMemory: true);
     private string _directory = "storage";
     private ChildProcess? _storage;
     private ChildProcess? _server;
 
-    private RealApiServer(string program)
+    private RealApiServer(string program, string? etcd)
     {
-        _program = program;
+        (_program, _etcd) = (program, etcd);
         using RSA key = RSA.Create(2048);
         Write("accounts.key", key.ExportRSAPrivateKeyPem());
         Write("tokens.csv", $"{Admin},{Admin},1,system:masters\n{Candidate},{Candidate},2\n");
@@ -34,9 +35,12 @@ internal sealed class RealApiServer : ApiServer
     private string[] Member => ["--name", "n", "--initial-cluster", $"n={Peer}", "--data-dir", _data[_directory]];
 
     /// <summary>Starts one that serves.</summary>
-    public static new async Task<ApiServer> StartAsync()
+    public static new Task<ApiServer> StartAsync() => StartOnAsync(etcd: null);
+
+    /// <summary>Starts one that stores its objects at these endpoints instead, if there are any.</summary>
+    public static async Task<ApiServer> StartOnAsync(string? etcd)
     {
-        RealApiServer server = new(Program("kube-apiserver"));
+        RealApiServer server = new(Program("kube-apiserver"), etcd);
         await server.ServeAsync();
         return server;
     }
@@ -46,9 +50,10 @@ internal sealed class RealApiServer : ApiServer
 
     public override async Task ServeAsync()
     {
-        _storage = TenureCommand.Start(["serve", .. Member, "--listen-client-urls", Storage, "--listen-peer-urls", Peer]);
+        if (_etcd is null)
+            _storage = TenureCommand.Start(["serve", .. Member, "--listen-client-urls", Storage, "--listen-peer-urls", Peer]);
         _server = ChildProcess.Start(_program,
-            ["--etcd-servers", Storage, "--bind-address", "127.0.0.1", "--secure-port", $"{Port.Number}",
+            ["--etcd-servers", _etcd ?? Storage, "--bind-address", "127.0.0.1", "--secure-port", $"{Port.Number}",
              "--endpoint-reconciler-type", "none",
             "--tls-cert-file", Folder["server.crt"], "--tls-private-key-file", Folder["server.key"], "--client-ca-file", Folder["ca.crt"],
             "--token-auth-file", Folder["tokens.csv"], "--authorization-mode", "RBAC", "--service-cluster-ip-range", "10.0.0.0/24",
