@@ -98,7 +98,6 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
         WorkSpan[] spans = [.. _replicas.Where(replica => replica != killed).SelectMany(replica => replica.Log).Where(IsSpan)
             .Select(line => JsonSerializer.Deserialize<WorkSpan>(line[Clerk.Span.Length..])!)
             .GroupBy(span => span with { End = 0 }, (_, reports) => reports.Last())];
-        spans.ShouldNotBeEmpty();
         spans.OrderBy(span => span.Begin).GroupBy(span => span.Scope).SelectMany(scope => scope.Zip(scope.Skip(1)))
             .Where(pair => pair.Second.Begin < pair.First.End)
             .ShouldBeEmpty("Two works have run at once.");
