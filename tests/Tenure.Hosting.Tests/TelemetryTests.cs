@@ -7,7 +7,6 @@ using MySqlConnector;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
-using Tenure.Consul.Tests;
 using Tenure.Contract;
 using Tenure.Redis.Tests;
 

@@ -10,13 +10,13 @@ public sealed class KubernetesElectionTests(SharedApiServer shared) : RemoteElec
     protected override int Losses => TestRun.Choose(30, base.Losses);
 
     /// <summary>The real server is at ease with less than that only where it has the machine to itself.</summary>
-    protected override TimeSpan Lease => ApiServer.IsReal ? TimeSpan.FromSeconds(4) : base.Lease;
+    protected override TimeSpan Lease => ChosenApiServer.IsReal ? TimeSpan.FromSeconds(4) : base.Lease;
 
-    protected override TimeSpan LongLease => ApiServer.IsReal ? TimeSpan.FromSeconds(12) : base.LongLease;
+    protected override TimeSpan LongLease => ChosenApiServer.IsReal ? TimeSpan.FromSeconds(12) : base.LongLease;
 
     protected override async Task<IRemoteCoordinator> SharedAsync() => new KubernetesCoordinator(await shared.Server);
 
-    protected override async Task<IRemoteCoordinator> StartAsync() => new KubernetesCoordinator(await ApiServer.StartAsync());
+    protected override async Task<IRemoteCoordinator> StartAsync() => new KubernetesCoordinator(await ChosenApiServer.StartAsync());
 
     [SkippableTheory]
     [InlineData(true)]

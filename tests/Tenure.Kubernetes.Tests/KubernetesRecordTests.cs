@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Tenure.Contract;
-using Tenure.Kubernetes.Tests.Servers;
 
 namespace Tenure.Kubernetes.Tests;
 

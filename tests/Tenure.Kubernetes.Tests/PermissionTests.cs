@@ -17,7 +17,7 @@ public sealed class PermissionTests : ElectionTestBase
     [InlineData("update", "get", "create", "watch")]
     public async Task A_permission_that_is_missing_is_reported_with_the_thing_and_the_rule(string missing, params string[] granted)
     {
-        await using ApiServer server = await ApiServer.StartAsync();
+        await using ApiServer server = await ChosenApiServer.StartAsync();
         await server.GrantAsync(granted);
 
         LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(CampaignAsync(NewCandidate(server, "a")));
@@ -33,7 +33,7 @@ public sealed class PermissionTests : ElectionTestBase
     [Trait("Category", "Liveness")]
     public async Task A_role_that_names_only_the_elections_Lease_is_enough_and_survives_a_restart()
     {
-        await using ApiServer server = await ApiServer.StartAsync();
+        await using ApiServer server = await ChosenApiServer.StartAsync();
         await server.GrantAsync(["get", "update", "watch"], Election);
         await server.GrantAsync(["create"]);
         TimeSpan lease = TimeSpan.FromSeconds(20);

@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Tenure.Contract;
-using Tenure.Kubernetes.Tests.Servers;
 
 namespace Tenure.Kubernetes.Tests;
 

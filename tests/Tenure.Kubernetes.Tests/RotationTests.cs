@@ -1,5 +1,4 @@
 using Tenure.Contract;
-using Tenure.Kubernetes.Tests.Servers;
 
 namespace Tenure.Kubernetes.Tests;
 

@@ -5,7 +5,7 @@ namespace Tenure.Kubernetes.Tests;
 /// <summary>One server for all tests of a class that harm nothing, started by the first.</summary>
 public sealed class SharedApiServer : IAsyncLifetime
 {
-    private readonly Lazy<Task<ApiServer>> _server = new(ApiServer.StartAsync);
+    private readonly Lazy<Task<ApiServer>> _server = new(ChosenApiServer.StartAsync);
 
     public Task<ApiServer> Server => _server.Value;
 

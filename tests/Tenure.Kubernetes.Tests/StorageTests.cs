@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Tenure.Contract;
-using Tenure.Kubernetes.Tests.Servers;
 
 namespace Tenure.Kubernetes.Tests;
 

@@ -21,7 +21,7 @@ public sealed class StoredRecordTests() : StoredRecordSuite("kubernetes.json"), 
     public async Task DisposeAsync() => await (_server?.DisposeAsync() ?? default);
 
     protected override async Task<string[]> StartAsync() =>
-        ["--kubeconfig", (_server = await ApiServer.StartAsync()).KubeConfig, "--namespace", "default"];
+        ["--kubeconfig", (_server = await ChosenApiServer.StartAsync()).KubeConfig, "--namespace", "default"];
 
     protected override async Task ExportAsync(string file)
     {

@@ -1,5 +1,3 @@
-using Tenure.Consul.Tests;
-using Tenure.Kubernetes.Tests.Servers;
 using Tenure.Objects.Tests;
 using Tenure.Redis.Tests;
 

@@ -144,7 +144,7 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
     public double Bound(TimeSpan lease)
     {
         // Consul ends a session after twice its TTL, and then keeps the lock closed for its lock-delay.
-        double takeover = (Backend == Backend.Consul ? (2 * lease.TotalSeconds) + 15 : lease.TotalSeconds) + 5;
+        double takeover = (Backend == Backend.Consul ? Math.Max(2 * lease.TotalSeconds, 35) : lease.TotalSeconds) + 5;
 
         // A successor needs up to six responses in a row: three for a new connection, and three to read, write and confirm.
         if (IsSlow) return takeover + (6 * lease.TotalSeconds / 3);

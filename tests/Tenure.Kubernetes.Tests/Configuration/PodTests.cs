@@ -1,6 +1,5 @@
 using Tenure.Contract;
 using Tenure.Kubernetes.Configuration;
-using Tenure.Kubernetes.Tests.Servers;
 
 namespace Tenure.Kubernetes.Tests.Configuration;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
-namespace Tenure.Kubernetes.Tests.Servers;
+namespace Tenure.Testing;
 
 /// <summary>
 /// A root, an authority that it signed, and what that has signed in its turn. Clients are notified of the authority

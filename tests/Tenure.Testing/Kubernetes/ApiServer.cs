@@ -4,12 +4,9 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json.Nodes;
 
-namespace Tenure.Kubernetes.Tests.Servers;
+namespace Tenure.Testing;
 
-/// <summary>
-/// An API server of one's own, on loopback: the real one with `./test kubernetes`, and otherwise the stand-in, which is
-/// faster. The tests are the same. Tests that need the real one start a <see cref="RealApiServer"/> themselves.
-/// </summary>
+/// <summary>An API server of one's own, on loopback: the real one, or a stand-in.</summary>
 public abstract class ApiServer : IAsyncDisposable
 {
     /// <summary>Who may do everything, and who may do what was granted. Each has a token that is called like it.</summary>
@@ -26,9 +23,6 @@ public abstract class ApiServer : IAsyncDisposable
         KubeConfig = WriteKubeConfig($"token: {Admin}");
     }
 
-    /// <summary>Whether the real one is used.</summary>
-    public static bool IsReal { get; } = Environment.GetEnvironmentVariable("TENURE_KUBERNETES") == "real";
-
     /// <summary>A kubeconfig with which one may do everything.</summary>
     public string KubeConfig { get; }
 
@@ -39,15 +33,6 @@ public abstract class ApiServer : IAsyncDisposable
     protected PortLease Port { get; } = PortLease.Take();
 
     public string Address => $"https://127.0.0.1:{Port.Number}";
-
-    /// <summary>Starts one that serves.</summary>
-    public static async Task<ApiServer> StartAsync()
-    {
-        if (IsReal) return await RealApiServer.StartAsync();
-        StandInApiServer server = new();
-        await server.ServeAsync();
-        return server;
-    }
 
     /// <summary>A kubeconfig that says so of the user and, if it is not to be true, of the cluster.</summary>
     public string WriteKubeConfig(string user, string? cluster = null)

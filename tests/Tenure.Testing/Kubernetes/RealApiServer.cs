@@ -1,13 +1,13 @@
 using System.Net;
 using System.Security.Cryptography;
 
-namespace Tenure.Kubernetes.Tests.Servers;
+namespace Tenure.Testing;
 
 /// <summary>
 /// kube-apiserver, which stores its objects in `tenure serve`. Both listen on loopback only. Debian's etcd 3.4.23 cannot
 /// take that place: it reports no progress of watches, so Kubernetes 1.34 refuses a watch without a version.
 /// </summary>
-internal sealed class RealApiServer : ApiServer
+public sealed class RealApiServer : ApiServer
 {
     private readonly string _program;
     private readonly string? _etcd;
@@ -35,7 +35,7 @@ internal sealed class RealApiServer : ApiServer
     private string[] Member => ["--name", "n", "--initial-cluster", $"n={Peer}", "--data-dir", _data[_directory]];
 
     /// <summary>Starts one that serves.</summary>
-    public static new Task<ApiServer> StartAsync() => StartOnAsync(etcd: null);
+    public static Task<ApiServer> StartAsync() => StartOnAsync(etcd: null);
 
     /// <summary>Starts one that stores its objects at these endpoints instead, if there are any.</summary>
     public static async Task<ApiServer> StartOnAsync(string? etcd)

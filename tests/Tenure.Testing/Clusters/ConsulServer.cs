@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 
-namespace Tenure.Consul.Tests;
+namespace Tenure.Testing;
 
 /// <summary>Debian's Consul: one agent that is a server, on ports and a folder of its own, on loopback only.</summary>
 public sealed class ConsulServer : IAsyncDisposable
