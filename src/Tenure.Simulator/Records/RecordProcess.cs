@@ -40,7 +40,7 @@ internal abstract class RecordProcess
         RecordElectionOptions settings = new()
         {
             PollInterval = TimeSpan.FromMilliseconds(Random.Pick(pollMilliseconds)),
-            AttemptTimeout = TimeSpan.FromSeconds(1),
+            GivenAttemptTimeout = world.Scenario.AttemptTimeout,
             WaitIfMissing = world.Scenario.Loss == DataLoss.Deletion && (world.HasLostData || Random.Chance(500)),
         };
         WaitsIfMissing = settings.WaitIfMissing;
@@ -89,6 +89,9 @@ internal abstract class RecordProcess
 
     /// <summary>Called when the process sends a request. The content of a read is empty.</summary>
     public abstract void OnRequest(SimulatedObject record, ReadOnlyMemory<byte> content, bool isFaulty);
+
+    /// <summary>How much longer than usual the response to this request takes. The content of a read is empty.</summary>
+    public virtual TimeSpan DelayOf(ReadOnlyMemory<byte> content) => TimeSpan.Zero;
 
     public virtual bool IsCutOffFrom(SimulatedObject record) =>
         World.Scheduler.Now < CutUntil || (record == World.Store.Data && World.Scheduler.Now < DataCutUntil);

@@ -27,6 +27,9 @@ internal sealed record RecordScenario(
     /// <summary>The share of the processes that have the option <see cref="LeaderElectionOptions.FastTakeover"/>.</summary>
     public int FastTakeoverPermille { get; init; }
 
+    /// <summary>Null if the timeouts follow the lease.</summary>
+    public TimeSpan? AttemptTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
     /// <summary>The key of <see cref="SimulatedRecordStore.Data"/>.</summary>
     public string DataKey { get; init; } = GroupFormat.Key;
 

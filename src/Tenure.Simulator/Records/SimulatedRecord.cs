@@ -58,7 +58,7 @@ internal sealed class SimulatedRecord(RecordWorld world, SimulatedObject stored,
             T result = execute();
             if (fault == "lost response") Fail();
             else if (fault == "repeated request") world.Scheduler.After(Latency, () => Arrive(fault: null));
-            else world.Scheduler.After(Latency, () => process.Tasks.Start(() => response.SetResult(result)));
+            else world.Scheduler.After(Latency + process.DelayOf(content), () => process.Tasks.Start(() => response.SetResult(result)));
         }
 
         // Half of the failures are silent, so only the timeout ends the request.
