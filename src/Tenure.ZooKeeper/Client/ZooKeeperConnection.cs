@@ -97,19 +97,17 @@ internal sealed class ZooKeeperConnection
         {
             BlockingStream.Connect(socket, server, token);
             Stream stream = await ensemble.Greeting.SecureAsync(new BlockingStream(socket), server.Host, token);
-            byte[] request = ticket.ToConnectRequest(lastZxid);
-            if (closes) request = [.. request, .. ZooKeeperRequest.CloseSession.ToFrame(xid: 1)];
-            await stream.WriteAsync(request, token);
+            await stream.WriteAsync(ticket.ToConnectRequest(lastZxid), token);
+            // A server can require credentials even for the request to close.
+            Func<Task>? accepted = closes ? await ensemble.Greeting.IntroduceAsync(stream, name, token) : null;
+            if (closes) await stream.WriteAsync(ZooKeeperRequest.CloseSession.ToFrame(xid: 1), token);
             SessionTicket granted = SessionTicket.FromConnectResponse(await FrameReader.ReadAsync(stream, token))
                 ?? throw ZooKeeperException.Expired(name, ticket);
-            if (closes)
-            {
-                await FrameReader.ReadAsync(stream, token);
-                throw ZooKeeperException.Expired(name, ticket);
-            }
-
-            await ensemble.Greeting.IntroduceAsync(stream, name, token);
-            return (stream, granted);
+            accepted ??= await ensemble.Greeting.IntroduceAsync(stream, name, token);
+            await accepted();
+            if (!closes) return (stream, granted);
+            await FrameReader.ReadAsync(stream, token);
+            throw ZooKeeperException.Expired(name, ticket);
         }
     }
 

@@ -36,11 +36,12 @@ internal sealed class ZooKeeperGreeting(ReloadingTls? tls, Func<(string Scheme, 
         return secure;
     }
 
-    /// <summary>Sends the credentials. No other request may be under way on the connection.</summary>
-    public async Task IntroduceAsync(Stream connection, string server, CancellationToken cancellationToken)
+    /// <summary>Sends the credentials. No other request may be under way on the connection, except that for the session.</summary>
+    /// <returns>Waits for the server to accept them.</returns>
+    public async Task<Func<Task>> IntroduceAsync(Stream connection, string server, CancellationToken cancellationToken)
     {
         (string authScheme, string? authData) = credentials();
-        if (authData is null) return;
+        if (authData is null) return () => Task.CompletedTask;
         byte[] frame = new JuteWriter()
             .Int(AuthXid)
             .Int((int)ZooKeeperOperation.AddAuth)
@@ -49,7 +50,11 @@ internal sealed class ZooKeeperGreeting(ReloadingTls? tls, Func<(string Scheme, 
             .Buffer(Encoding.UTF8.GetBytes(authData))
             .ToFrame();
         await connection.WriteAsync(frame, cancellationToken);
-        JuteReader response = await FrameReader.ReadAsync(connection, cancellationToken);
+        return async () => CheckAccepted(await FrameReader.ReadAsync(connection, cancellationToken), server, authScheme);
+    }
+
+    private static void CheckAccepted(JuteReader response, string server, string authScheme)
+    {
         if (response.Int() != AuthXid)
             throw new InvalidDataException("the server did not respond to addauth as expected; it is probably not ZooKeeper");
         response.Long(); // zxid

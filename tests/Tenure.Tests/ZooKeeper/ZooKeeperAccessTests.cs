@@ -63,6 +63,25 @@ public sealed class ZooKeeperAccessTests(ZooKeeperElectionTests.SharedServer sha
     }
 
     [SkippableFact]
+    public async Task A_release_without_a_connection_ends_the_session_on_a_server_that_requires_credentials()
+    {
+        await using ZooKeeperServers servers =
+            await ZooKeeperServers.StartAsync(1, settings: ["enforce.auth.enabled=true", "enforce.auth.schemes=digest"]);
+        int port = servers.All.Single().Port;
+        using Relay way = new(port);
+        using LeaderElection leader = Known("a", way.Port), standby = Known("b", port);
+        Leadership first = await CampaignAsync(leader);
+        Task<Leadership> campaign = CampaignAsync(standby);
+
+        // The caller's timeout drops the connection, and no new one gets a response.
+        way.HoldAnswers();
+        await Should.ThrowAsync<LeaderElectionException>(leader.GetLeaderAsync().AsTask());
+        await first.DisposeAsync();
+
+        await using Leadership second = await campaign.WaitAsync(LongLease / 2);
+    }
+
+    [SkippableFact]
     public async Task A_host_follows_credentials_that_change_in_its_configuration()
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
