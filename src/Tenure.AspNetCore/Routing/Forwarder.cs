@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -30,13 +31,15 @@ internal sealed class Forwarder : IDisposable
 
     public Forwarder(
         RoutingContext routing, IHttpForwarder forwarder, ITransformBuilder transforms, ReplicaKey key,
-        IOptions<KestrelServerOptions> kestrel)
+        IServer server, IOptions<KestrelServerOptions> kestrelOptions)
     {
+        // Beside another server, as in a test, the application's code for Kestrel has never run, and may lack its certificate.
+        KestrelServerOptions kestrel = server.GetType().Assembly == typeof(KestrelServerOptions).Assembly ? kestrelOptions.Value : new();
         _routing = routing;
         _forwarder = forwarder;
-        _client = new HttpMessageInvoker(CreateHandler(routing.Options, kestrel.Value));
+        _client = new HttpMessageInvoker(CreateHandler(routing.Options, kestrel));
         Introducer? introducer = routing.IsGateway ? null : new(routing.Election, key, routing.Failures);
-        _links = new OutgoingLinks(CreateHandler(routing.Options, kestrel.Value), introducer, routing.Failures);
+        _links = new OutgoingLinks(CreateHandler(routing.Options, kestrel), introducer, routing.Failures);
         // A receiver that restores no request must still see the client's host: its host filter and its URLs depend on it.
         _transformer = transforms.Create(context => context
             .AddOriginalHost(true)

@@ -21,6 +21,20 @@ public sealed class TestHostPageTests
         "tests/Tenure.Drills.Tests/Debugging/DebuggedService.cs");
 
     [Fact]
+    public async Task A_test_server_routes_requests_without_the_certificate_of_the_real_one()
+    {
+        WebApplicationBuilder builder = WebApplication.CreateBuilder();
+        builder.WebHost.UseTestServer().ConfigureKestrel(kestrel => kestrel.ListenLocalhost(443, https => https.UseHttps("absent.pfx")));
+        builder.Services.AddLeaderElection("report").UseInMemory().ServeLeaderEndpoints();
+        await using WebApplication app = builder.Build();
+        app.MapGet("/", () => "leader").RequireLeader();
+        await app.StartAsync();
+
+        using HttpClient client = app.GetTestClient();
+        Assert.Equal("leader", await client.GetStringAsync(new Uri("/", UriKind.Relative)));
+    }
+
+    [Fact]
     public async Task A_job_bills_once_for_each_tick_and_never_as_a_former_leader()
     {
         await using SqliteConnection database = new("Data Source=:memory:");
