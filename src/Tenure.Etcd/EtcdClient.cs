@@ -292,7 +292,12 @@ internal sealed class EtcdClient : IDisposable
     }
 
     private async Task<T> AttemptAsync<T>(
-        string method, IMessage request, MessageParser<T> parser, IEtcdChannel channel, TimeSpan timeout, CancellationToken cancellationToken)
+        string method,
+        IMessage request,
+        MessageParser<T> parser,
+        IEtcdChannel channel,
+        TimeSpan timeout,
+        CancellationToken cancellationToken)
         where T : IMessage<T>
     {
         using TimeoutScope attempt = _runtime.StartTimeout(timeout, cancellationToken);

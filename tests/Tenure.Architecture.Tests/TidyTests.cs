@@ -18,7 +18,7 @@ public sealed partial class TidyTests
         "tests/Tenure.Server.Tests/Client/TestDeadline.cs", "tests/Tenure.Testing/Eventually.cs",
         "tests/Tenure.Node.Tests/Peers/TestPeer.cs",
         "tests/Tenure.EndToEnd.Tests/Doctor/SlowLink.cs", "tests/Tenure.Node.Tests/Peers/Middlebox.cs", // Stand-ins for a slow network.
-        "tests/Tenure.Hosting.Tests/Resumption/Wire.cs", // In the stand-in for a slow link.
+        "tests/Tenure.Hosting.Tests/Resumption/Wire.cs", "tests/Tenure.Testing/Elections/SlowBackend.cs", // Stand-ins for a slow link.
         "tests/Tenure.Node.Tests/Peers/DeadConnectionSuite.cs", // In the stand-in for a stalled sender.
         "tests/Tenure.Tests/Fences/WriteGapsTests.cs", "tests/Tenure.Tests/JobSets/JobSetStoreTests.cs", // Stand-ins for a slow store.
         "tests/Tenure.Tests/Takeover/PeerListTests.cs", // In the stand-in for a slow record.

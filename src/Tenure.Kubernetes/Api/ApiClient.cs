@@ -3,7 +3,6 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Tenure.Connections;
 using Tenure.Kubernetes.Configuration;
 
 namespace Tenure.Kubernetes.Api;

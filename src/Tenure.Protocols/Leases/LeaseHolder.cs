@@ -88,7 +88,7 @@ internal sealed record LeaseHolder
     /// <summary>The time of the next call of <see cref="Tick"/>.</summary>
     public MonotonicTime NextDeadline => Stage switch
     {
-        Stage.Standing => MonotonicTime.Earlier(_nextRenewal, StandingEnd),
+        Stage.Standing => MonotonicTime.Earlier(_nextRenewal, WaitEnd),
         Stage.Leading => MonotonicTime.Earlier(_nextRenewal, Deadline),
         Stage.Draining => MonotonicTime.Earlier(MonotonicTime.Earlier(_nextRenewal, Deadline), _drainEnd),
         _ => MonotonicTime.Never,
@@ -96,7 +96,7 @@ internal sealed record LeaseHolder
 
     private bool Renews => Stage is Stage.Standing or Stage.Leading or Stage.Draining;
 
-    private MonotonicTime StandingEnd => MonotonicTime.Later(Deadline, _firstRenewalEnd);
+    private MonotonicTime WaitEnd => MonotonicTime.Later(Deadline, _firstRenewalEnd);
 
     /// <summary>Starts a campaign. The candidate must be idle.</summary>
     public void Campaign(List<LeaseEffect> effects)
@@ -192,7 +192,7 @@ internal sealed record LeaseHolder
     public void Tick(MonotonicTime now, List<LeaseEffect> effects)
     {
         if (Stage is Stage.Leading && now >= Deadline) End(EndReason.DeadlinePassed, effects);
-        if (Stage is Stage.Standing && now >= StandingEnd) End(EndReason.DeadlinePassed, effects);
+        if (Stage is Stage.Standing && now >= WaitEnd) End(EndReason.DeadlinePassed, effects);
         if (Stage is Stage.Draining && (now >= Deadline || now >= _drainEnd)) Stage = Stage.Lost;
         RenewWhereDue(now, effects);
     }

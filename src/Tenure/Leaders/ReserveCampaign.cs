@@ -151,7 +151,7 @@ internal sealed class ReserveCampaign
         Leadership? leadership = null;
         _record.IsReserve = true;
         CancellationToken ownCampaign = _ownCampaign;
-        _ = _runtime.Run(() => WatchAsync(ownCampaign, over));
+        _ = _runtime.Run(() => WatchAsync(over, ownCampaign));
         try
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, ownCampaign, stopping);
@@ -177,7 +177,7 @@ internal sealed class ReserveCampaign
     }
 
     /// <summary>Cancels <paramref name="over"/> when another kind of candidate waits, or could not say so.</summary>
-    private async Task WatchAsync(CancellationToken ownCampaign, CancellationTokenSource over)
+    private async Task WatchAsync(CancellationTokenSource over, CancellationToken ownCampaign)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, ownCampaign);
         Task closing;

@@ -27,6 +27,7 @@ internal static class OptionsReference
     private static readonly Dictionary<string, string?> Examples = new()
     {
         ["LeaderElectionOptions.CandidateId"] = null,
+        ["LeaderEndpointOptions.Timeout"] = null,
         ["ScheduleOptions.Expression"] = "\"0 3 * * *\"",
         ["EtcdOptions.Endpoints"] = """[ "http://10.0.0.1:2379", "http://10.0.0.2:2379", "http://10.0.0.3:2379" ]""",
         ["ConsulOptions.Addresses"] = """[ "http://127.0.0.1:8500" ]""",
@@ -38,6 +39,9 @@ internal static class OptionsReference
         ["EmbeddedOptions.DataDirectory"] = "\"/var/lib/app/member\"",
         ["EmbeddedOptions.Peers"] = """{ "a": "10.0.0.1:7001", "b": "10.0.0.2:7001", "c": "10.0.0.3:7001" }""",
     };
+
+    /// <summary>Their defaults follow the backend and the lease, which a copied value would end.</summary>
+    private static readonly string[] Following = ["LeaseDuration", "AttemptTimeout", "LockDelay"];
 
     public static string Page(string present) =>
         present.Split("\n## ")[0] + string.Concat(
@@ -58,7 +62,7 @@ internal static class OptionsReference
 
     /// <summary>Null if the option has no fixed default.</summary>
     private static object? DefaultOf(OptionsClass options, string option) =>
-        Examples.ContainsKey($"{options.Name}.{option}") ? null : options.DefaultOf(option);
+        Examples.ContainsKey($"{options.Name}.{option}") || Following.Contains(option) ? null : options.DefaultOf(option);
 
     public static string ToJson(object? value) => value switch
     {

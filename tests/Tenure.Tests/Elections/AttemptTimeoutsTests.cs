@@ -37,9 +37,8 @@ public sealed class AttemptTimeoutsTests
     public void A_renewal_waits_a_third_of_the_lease_for_the_last_server_and_briefly_for_the_next()
     {
         AttemptTimeouts timeouts = Create(isFixed: false);
-        // An earlier slow response must not use up the time for a failover.
+        // A server is often slow before it hangs, which must not use up the time for a failover.
         timeouts.Responded(Second * 20);
-        timeouts.Responded(Second / 10);
 
         timeouts.ForRenewal(Lease, timeouts.ForRequest).ShouldBeInRange(Lease / 3, Lease * 0.4);
         _time.Advance(TimeSpan.FromMinutes(1));

@@ -24,7 +24,6 @@ internal sealed class AttemptTimeouts(TimeSpan usual, bool isFixed, Func<int> se
     private readonly Dictionary<object, TimeSpan> _exceeded = [];
 
     private (TimeSpan Elapsed, long At) _slowest;
-    private bool _wasLastSlow;
     private TimeSpan _lease = LeaseTerms.DefaultDuration;
 
     public TimeSpan Usual => usual;
@@ -53,7 +52,7 @@ internal sealed class AttemptTimeouts(TimeSpan usual, bool isFixed, Func<int> se
 
     /// <summary>
     /// The timeout of a renewal. A lease has no time to find out that all servers have become slow, so the server that has
-    /// responded last may take the longest response time at once.
+    /// responded last may take the longest response time at once. It gets no more if the lease may still be saved at another one.
     /// </summary>
     /// <param name="ordinary">The timeout of any other request.</param>
     public TimeSpan ForRenewal(TimeSpan lease, TimeSpan ordinary)
@@ -62,7 +61,7 @@ internal sealed class AttemptTimeouts(TimeSpan usual, bool isFixed, Func<int> se
         {
             if (isFixed || _exceeded.Count > 0) return ordinary;
             TimeSpan share = MaxResponseTime(lease);
-            return _wasLastSlow || servers() == 1 ? share.AtLeast(ordinary) : share;
+            return servers() == 1 ? share.AtLeast(ordinary) : share;
         }
     }
 
@@ -96,9 +95,7 @@ internal sealed class AttemptTimeouts(TimeSpan usual, bool isFixed, Func<int> se
         lock (_gate)
         {
             _exceeded.Clear();
-            if (elapsed is not { } taken) return;
-            _wasLastSlow = taken > usual;
-            if (_wasLastSlow) _slowest = (taken.AtLeast(RecentSlowest() / 2), time.GetTimestamp());
+            if (elapsed is { } taken && taken > usual) _slowest = (taken.AtLeast(RecentSlowest() / 2), time.GetTimestamp());
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Threading.Channels;
 
 namespace Tenure;
 
@@ -7,9 +6,9 @@ namespace Tenure;
 internal sealed class LeaderWatchers(Func<LeaderState> read, ElectionRuntime runtime)
 {
     /// <summary>A reader that is further behind loses its oldest states, and never the present one.</summary>
-    private static readonly BoundedChannelOptions Queue = new(1000) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true };
+    private const int Capacity = 1000;
 
-    private readonly List<ChannelWriter<LeaderState>> _readers = [];
+    private readonly List<Mailbox<LeaderState>> _readers = [];
     private readonly Pulse _changed = new(runtime);
     private LeaderState _last = new(IsLeader: false, Leader: null);
     private bool _isClosed;
@@ -25,7 +24,7 @@ internal sealed class LeaderWatchers(Func<LeaderState> read, ElectionRuntime run
             LeaderState state = read();
             if (state == _last) return;
             _last = state;
-            foreach (ChannelWriter<LeaderState> reader in _readers) reader.TryWrite(state);
+            foreach (Mailbox<LeaderState> reader in _readers) reader.Post(state);
         }
 
         _changed.Raise();
@@ -37,28 +36,28 @@ internal sealed class LeaderWatchers(Func<LeaderState> read, ElectionRuntime run
         lock (_readers)
         {
             _isClosed = true;
-            foreach (ChannelWriter<LeaderState> reader in _readers) reader.TryComplete();
+            foreach (Mailbox<LeaderState> reader in _readers) reader.Post(null);
         }
     }
 
     public async IAsyncEnumerable<LeaderState> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var queue = Channel.CreateBounded<LeaderState>(Queue);
+        Mailbox<LeaderState> queue = new(Capacity);
         Publish();
         lock (_readers)
         {
-            queue.Writer.TryWrite(_last);
-            if (_isClosed) queue.Writer.Complete();
-            _readers.Add(queue.Writer);
+            queue.Post(_last);
+            if (_isClosed) queue.Post(null);
+            _readers.Add(queue);
         }
 
         try
         {
-            await foreach (LeaderState state in queue.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false)) yield return state;
+            while (await queue.ReceiveAsync(Timeout.InfiniteTimeSpan, runtime.Time, cancellationToken) is { } state) yield return state;
         }
         finally
         {
-            lock (_readers) _readers.Remove(queue.Writer);
+            lock (_readers) _readers.Remove(queue);
         }
     }
 }
