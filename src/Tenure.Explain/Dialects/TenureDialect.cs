@@ -184,7 +184,7 @@ internal static partial class TenureDialect
             "': the leader's work has returned, and has run again",
             "': a fenced write of the leader has failed", "': a decorator of IHostedService", " is started a second time, which a host",
             " shuts its scheduler down for good", "': this replica has lost its lease in the startup step",
-            "': cannot join the list of replicas",
+            "': cannot join the list of replicas", "cannot use the record tenure-reserve",
             "': its jobs could not be compared with their fences", "': repaired ", "': its record is from before an operator "),
     ];
 

@@ -117,9 +117,15 @@ public sealed class ReplicaTests
     [Fact]
     public async Task Without_a_viewer_a_replica_of_many_elections_writes_nothing_and_reads_one_record()
     {
+        // Only the requests for the lists are counted.
+        CountingStore leases = new();
         await using Replica web = await Replica.StartAsync(builder =>
         {
-            for (int number = 0; number < 30; number++) Join(builder, $"election-{number}");
+            for (int number = 0; number < 30; number++)
+            {
+                builder.Services.AddLeaderElection($"election-{number}")
+                    .UseRecords((_, name) => (name.EndsWith(Key, StringComparison.Ordinal) ? _store : leases).Open(name));
+            }
         });
         await Eventually.IsTrueAsync("the lists exist", () => _store.Writes >= 8);
         int reads = _store.Reads;

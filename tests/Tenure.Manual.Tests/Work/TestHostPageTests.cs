@@ -25,7 +25,8 @@ public sealed class TestHostPageTests
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer().ConfigureKestrel(kestrel => kestrel.ListenLocalhost(443, https => https.UseHttps("absent.pfx")));
-        builder.Services.AddLeaderElection("report").UseInMemory().ServeLeaderEndpoints();
+        builder.Services.AddLeaderElection("report", options => options.Address = new("http://localhost"))
+            .UseInMemory().ServeLeaderEndpoints();
         await using WebApplication app = builder.Build();
         app.MapGet("/", () => "leader").RequireLeader();
         await app.StartAsync();

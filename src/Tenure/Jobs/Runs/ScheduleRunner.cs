@@ -79,7 +79,8 @@ internal sealed class ScheduleRunner
     private long Now => Timetable.Now(_clock);
 
     /// <summary>How late a tick may start before it counts as missed. A takeover must fit into this time.</summary>
-    public static TimeSpan GraceOf(LeaderElection candidate) => (candidate.MaxTakeover + candidate.Options.LeaseDuration).AtLeast(MinGrace);
+    public static TimeSpan GraceOf(LeaderElection candidate) =>
+        (candidate.Options.LeaseDuration * 2).AtLeast(candidate.MaxTakeover * 1.1).AtLeast(MinGrace);
 
     /// <summary>Returns when the leadership has ended or <paramref name="stopping"/> is cancelled, and no run is left.</summary>
     /// <param name="leadership">The caller resigns afterwards.</param>
