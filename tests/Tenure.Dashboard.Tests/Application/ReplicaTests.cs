@@ -117,13 +117,13 @@ public sealed class ReplicaTests
     [Fact]
     public async Task Without_a_viewer_a_replica_of_many_elections_writes_nothing_and_reads_one_record()
     {
-        // Only the requests for the lists are counted.
+        // Only the requests for the lists are counted. An observer's state does not change, which would cause a write.
         CountingStore leases = new();
         await using Replica web = await Replica.StartAsync(builder =>
         {
             for (int number = 0; number < 30; number++)
             {
-                builder.Services.AddLeaderElection($"election-{number}")
+                builder.Services.AddLeaderElection($"election-{number}").ObserveOnly()
                     .UseRecords((_, name) => (name.EndsWith(Key, StringComparison.Ordinal) ? _store : leases).Open(name));
             }
         });
