@@ -42,6 +42,6 @@ sealed class ChangeLog(ILeaderStatus status, ILogger<ChangeLog> logger) : Backgr
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await foreach (LeaderState state in status.WatchAsync(stoppingToken))
-            logger.LogInformation("Leader: {Leader}", state.Leader?.CandidateId ?? "none");
+            logger.LogInformation("Leader: {Leader}, here: {IsLeader}", state.Leader?.CandidateId, state.IsLeader);
     }
 }

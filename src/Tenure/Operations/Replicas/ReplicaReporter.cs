@@ -76,7 +76,7 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
     {
         foreach (HostedElection owner in _listOwner is { } known ? [known] : Replica.ListOwners)
         {
-            // The application decides when an election without work first connects. Repeated refusals would fill an audit log.
+            // A host without work has nothing to report. Repeated refusals would fill an audit log.
             bool isSkipped = owner.Registration.Workload is null || (_written is null && _refused.Contains(owner.Name));
             if (isSkipped && !HasDashboard) continue;
             if (_listOwner is null || _listOwner == owner) await TryAsync(owner, ReportAsync, ended);
