@@ -38,6 +38,9 @@ internal sealed class ReserveCampaign
             await WaitForTurnAsync(stopping);
             _hasHadTurn = true;
             if (await TryWinAsync(stopping) is { } leadership) return leadership;
+
+            // The record may still be open, if only its watch has failed.
+            await _runtime.DelayAsync(_election.Options.RetryDelay, stopping);
         }
     }
 
@@ -119,7 +122,8 @@ internal sealed class ReserveCampaign
         TimeSpan vacancy = _election.Monitor.Leader is null ? Succession.MaxVacancy(_election) : Timeout.InfiniteTimeSpan;
         bool isUnchanged = await _runtime.TryDelayAsync(vacancy, changed.Token);
         stopping.ThrowIfCancellationRequested();
-        if (!isUnchanged || !await IsVacantAsync(stopping) || ownCampaign.IsCancellationRequested) return false;
+        if (!isUnchanged || !await IsVacantAsync(stopping)) return false;
+        if (ownCampaign.IsCancellationRequested || _election.Health.IsCampaigning) return false;
         _ownCampaign = ownCampaign;
         return true;
     }
@@ -156,6 +160,7 @@ internal sealed class ReserveCampaign
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, ownCampaign, stopping);
             leadership = await _election.CampaignWithoutRequestAsync(either.Token);
+            _record.LastToken = leadership.Token;
             leadership.WhenLost(End);
             over.Token.UnsafeRegister(_ => leadership.HandOver(), state: null);
             return leadership;

@@ -7,12 +7,16 @@ namespace Tenure;
 /// Lets a candidate take the election from the <i>reserves</i>: the hosts that take part without work. They campaign only while this
 /// record is open, and hand over when it is not. Every other candidate closes it while it waits. See docs/dev/adr/0098.
 /// </summary>
-/// <remarks>The content is <c>open</c> or <c>closed</c>. Only a reserve creates the record, so most elections have none.</remarks>
+/// <remarks>
+/// The content is <c>open</c>, <c>closing</c> or <c>closed</c>. A campaign that must not wait for a rival closes it only when it has
+/// won, so that its peers can tell it from a reserve. Only a reserve creates the record, so most elections have none.
+/// </remarks>
 internal sealed partial class ReserveRecord(LeaderElection election)
 {
     public const string Key = "tenure-reserve";
     public const string Open = "open";
 
+    private const string Closing = "closing";
     private const string Closed = "closed";
 
     /// <summary>A campaign without a rival has won by then, and needs no read.</summary>
@@ -34,22 +38,23 @@ internal sealed partial class ReserveRecord(LeaderElection election)
     /// <summary>Whether this candidate campaigns or leads as a reserve.</summary>
     public bool IsReserve { get; set; }
 
-    /// <summary>Makes this candidate's own reserve hand over. Returns whether it led.</summary>
-    public bool StopOwnReserve()
+    /// <summary>The token of this candidate's last leadership as a reserve.</summary>
+    public FencingToken? LastToken { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Makes this candidate's own reserve hand over.</summary>
+    public void StopOwnReserve()
     {
-        bool hasLed = IsReserve && election.Health.Leadership is not null;
         Volatile.Write(ref _hasCampaigned, true);
         _ownCampaign.Raise();
-        return hasLed;
     }
 
     /// <summary>Keeps the record closed until the result is disposed of. The reads get rarer, down to one in each lease.</summary>
     public IDisposable KeepClosed()
     {
         // A host that wins at once must still keep the reserves from following it.
-        bool isUrgent = IsReserve || (election.Journal.IsHosted && !HasCampaigned);
+        bool isUrgent = IsReserve || (election.Journal.IsHosted && !election.Context.IsShortLived);
         StopOwnReserve();
-        if (isUrgent) _ = _runtime.Run(() => TryCloseAsync(election.Disposed));
+        if (isUrgent) StartClosing();
 
         // The losers of a burst of jobs would all read in vain.
         TimeSpan lease = election.Options.LeaseDuration;
@@ -61,19 +66,29 @@ internal sealed partial class ReserveRecord(LeaderElection election)
 
         void Close()
         {
-            _ = _runtime.Run(() => TryCloseAsync(election.Disposed));
+            StartClosing();
             pause = (pause * 2).AtMost(lease);
             timer!.Change(election.Backend.Capabilities.UntilPoll(pause, _runtime.Clock), Timeout.InfiniteTimeSpan);
         }
     }
 
-    /// <summary>Returns true if this call has closed the record, so that a reserve may be about to hand over. It never fails.</summary>
-    public async Task<bool> TryCloseAsync(CancellationToken cancellationToken)
+    /// <summary>Tells all others that a candidate which is no reserve waits or leads.</summary>
+    public void StartClosing() => _ = _runtime.Run(() => TryChangeAsync(Closed, election.Disposed));
+
+    /// <summary>Asks the reserves to hand over. Returns false if the leader is none, or if another candidate will follow it.</summary>
+    public Task<bool> RequestHandoverAsync(CancellationToken cancellationToken) => TryChangeAsync(Closing, cancellationToken);
+
+    /// <summary>Returns false if the record is closed, missing or out of reach.</summary>
+    private async Task<bool> TryChangeAsync(string state, CancellationToken cancellationToken)
     {
         try
         {
-            Versioned<string?> seen = await Document.ReadAsync(cancellationToken);
-            return seen.State == Open && await Document.TryWriteAsync(Closed, seen.Version, cancellationToken) is not null;
+            while (await Document.ReadAsync(cancellationToken) is { State: Open or Closing } seen)
+            {
+                if (seen.State == state || await Document.TryWriteAsync(state, seen.Version, cancellationToken) is not null) return true;
+            }
+
+            return false;
         }
         catch (Exception exception)
         {

@@ -15,8 +15,6 @@ internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryF
     /// </summary>
     private static readonly ConcurrentDictionary<(string Election, LeaderInfo Leader), bool> Won = [];
 
-    private long? _reserveStoppedAt;
-
     private TimeProvider Time => election.Runtime.Time;
 
     /// <summary>Returns the candidate that leads; null if nobody does, or only a reserve, which is asked to hand over.</summary>
@@ -24,7 +22,7 @@ internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryF
     public async Task<LeaderInfo?> FindLeaderAsync(CancellationToken cancellationToken)
     {
         LeaderInfo? leader = await RetryAsync(election.GetLivingLeaderAsync, cancellationToken);
-        return leader is null || await TryStopReserveAsync(cancellationToken) ? null : leader;
+        return leader is null || await IsReserveAsync(leader, cancellationToken) ? null : leader;
     }
 
     /// <summary>
@@ -46,6 +44,7 @@ internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryF
             Leadership leadership = await campaign;
             (string, LeaderInfo) key = (election.Name, new LeaderInfo(leadership.Token.Holder, leadership.Token.Number));
             Won[key] = true;
+            if (election.MayHaveReserves) election.Reserves.StartClosing();
             leadership.Lost.UnsafeRegister(_ => Won.TryRemove(key, out bool _), null);
             return (leadership, null);
         }
@@ -70,11 +69,15 @@ internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryF
             if (await RetryAsync(each => election.GetLeaderAsync(each).AsTask(), over) is { } leader)
             {
                 bool isRival = leader.CandidateId != election.Options.CandidateId || Won.ContainsKey((election.Name, leader));
-                // Other reserves may win for a moment before they see that the record is closed.
-                if (isRival && _reserveStoppedAt is null) await TryStopReserveAsync(over);
-                bool mayBeReserve = _reserveStoppedAt is { } at && Time.GetElapsedTime(at) < election.Options.LeaseDuration;
-                if (!mayBeReserve && (isRival || Time.GetElapsedTime(vacant) > election.Options.LeaseDuration)) return leader;
-                continue;
+                TimeSpan led = Time.GetElapsedTime(vacant);
+                if (!isRival && led <= election.Options.LeaseDuration) continue;
+
+                // A reserve drains its requests first. One that has crashed, or a client that ignores the record, hands nothing over.
+                bool mayHandOver = led < election.Options.DrainTimeout + election.MaxTakeover;
+                if (mayHandOver && await IsReserveAsync(leader, over)) continue;
+                over.ThrowIfCancellationRequested();
+                if (!mayHandOver) election.Reserves.StartClosing();
+                return leader;
             }
 
             // A service can serve reads and refuse writes, as a read-only replica does. The campaign would retry for ever.
@@ -86,13 +89,12 @@ internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryF
         }
     }
 
-    /// <summary>A host without work does not oppose a campaign, which then waits up to a lease for its handover.</summary>
-    private async Task<bool> TryStopReserveAsync(CancellationToken cancellationToken)
+    /// <summary>A host without work does not oppose a campaign, and is asked to hand over.</summary>
+    private async Task<bool> IsReserveAsync(LeaderInfo leader, CancellationToken cancellationToken)
     {
-        bool isOwn = election.Reserves.StopOwnReserve();
-        bool isStopped = (election.MayHaveReserves && await election.Reserves.TryCloseAsync(cancellationToken)) || isOwn;
-        if (isStopped) _reserveStoppedAt = Time.GetTimestamp();
-        return isStopped;
+        if (!election.MayHaveReserves) return false;
+        election.Reserves.StopOwnReserve();
+        return await election.Reserves.RequestHandoverAsync(cancellationToken) || election.Reserves.LastToken?.Number == leader.TokenNumber;
     }
 
     private async Task<LeaderInfo?> RetryAsync(Func<CancellationToken, Task<LeaderInfo?>> read, CancellationToken cancellationToken)
