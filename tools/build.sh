@@ -4,8 +4,8 @@
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
 require_sdk() {
-    if ! dotnet --list-sdks 2>/dev/null | grep -q '^10\.'; then
-        echo "This needs the .NET 10 SDK: install the package dotnet-sdk-10.0, or see https://dot.net/download" >&2
+    if ! dotnet --list-sdks 2>/dev/null | grep -q '^11\.'; then
+        echo "This needs the .NET 11 SDK: install the package dotnet-sdk-11.0, or see https://dot.net/download" >&2
         exit 1
     fi
 }

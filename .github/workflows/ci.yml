@@ -31,7 +31,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: dotnet pack src/Libraries.slnf -c Release -o artifacts/packages
       - run: dotnet pack
       - if: runner.os == 'Windows'

@@ -22,7 +22,7 @@ jobs:
     container:
       # The tests install Debian 12's servers, and this image adds git, gcc and npm to it. Some tests mount file
       # systems, create network namespaces or keep a server's data in /dev/shm.
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 4g
     services:
       sqlserver:
@@ -44,7 +44,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: mamba-org/setup-micromamba@v2
       # The clone belongs to the runner's user, and the tests run as root, some with a home directory of their own.
       - run: git config --system safe.directory '*'

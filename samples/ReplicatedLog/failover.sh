@@ -1,7 +1,7 @@
 #!/bin/sh
 # Starts three members of the replicated log, writes to it, and kills its owner. Build the sample first.
 set -eu
-sample=${SAMPLE:-$(cd "$(dirname "$0")" && pwd)/bin/Release/net10.0/ReplicatedLog.dll}
+sample=${SAMPLE:-$(cd "$(dirname "$0")" && pwd)/bin/Release/net11.0/ReplicatedLog.dll}
 ports=${PORTS:-5001 5002 5003}
 folder=$(mktemp -d)
 cd "$folder"

@@ -40,7 +40,7 @@ internal sealed class LeaderCodeTest<TFix> : CSharpCodeFixTest<LeaderWorkAnalyze
     /// <param name="withEntityFramework">Whether the code references Tenure.EntityFrameworkCore, which changes the findings.</param>
     public LeaderCodeTest(bool withEntityFramework)
     {
-        ReferenceAssemblies = new ReferenceAssemblies("net10.0");
+        ReferenceAssemblies = new ReferenceAssemblies("net11.0");
         TestState.AdditionalReferences.AddRange(
             References.Where(library => withEntityFramework || Path.GetFileName(library.Display) != "Tenure.EntityFrameworkCore.dll"));
         TestState.Sources.Add(("Usings.cs", Usings));

@@ -102,8 +102,8 @@ public sealed class OpenApiTests
     }
 
     private static async Task<JsonElement> OperationAsync(WebApplication server, string path, string method) =>
-        JsonDocument.Parse(await server.Client().GetStringAsync("openapi/v1.json"))
-            .RootElement.GetProperty("paths").GetProperty(path).GetProperty(method);
+        JsonElement.Parse(await server.Client().GetStringAsync("openapi/v1.json"))
+            .GetProperty("paths").GetProperty(path).GetProperty(method);
 
     private static Task<WebApplication> StartAsync(bool isFenced, Action<IServiceCollection>? register = null) => WebHost.StartAsync(
         services =>

@@ -203,6 +203,7 @@ public sealed class SqliteOwnConnectionTests(SqliteDatabase database) : OwnConne
             await shop.Database.OpenConnectionAsync();
             await WriteAsync(shop, "leader");
             await leader.Leadership.ResignAsync();
+            await Eventually.IsTrueAsync("the lease has ended", () => leader.Leadership.Remaining == TimeSpan.Zero);
 
             await ShouldNotWriteAsync(shop);
             (await shop.Database.GetDbConnection().QueryAsync<string>("SELECT text FROM orders")).ShouldBe(["leader"]);

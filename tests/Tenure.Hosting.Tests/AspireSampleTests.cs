@@ -14,7 +14,7 @@ public sealed class AspireSampleTests
         string folder = Path.Combine(SourceTree.Root, "samples/AspireShop/AppHost");
         await using ChildProcess appHost = ChildProcess.Start(
             "dotnet",
-            [Path.Combine(folder, "bin/Release/net10.0/AppHost.dll")],
+            [Path.Combine(folder, "bin/Release/net11.0/AppHost.dll")],
             new Dictionary<string, string>
             {
                 ["ConnectionStrings__shop"] = postgres.ConnectionString,

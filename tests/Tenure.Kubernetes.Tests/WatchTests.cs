@@ -155,8 +155,13 @@ public sealed class WatchTests : ElectionTestBase
 
     private int CountWatches() => _server.WatchesBegun;
 
+    /// <summary>Counts the requests for the Lease itself. A standby also reads the record of reserves now and then.</summary>
     private int Count(string verb)
     {
-        lock (_server.Asked) return _server.Asked.Count(asked => asked.StartsWith(verb, StringComparison.Ordinal));
+        lock (_server.Asked)
+        {
+            return _server.Asked.Count(asked =>
+                asked.StartsWith(verb, StringComparison.Ordinal) && !asked.EndsWith("tenure-reserve", StringComparison.Ordinal));
+        }
     }
 }

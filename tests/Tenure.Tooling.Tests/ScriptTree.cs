@@ -25,7 +25,7 @@ internal sealed class ScriptTree : IDisposable
     /// </summary>
     private const string Sdk = """
         case $1 in
-            --list-sdks) echo 10.0.100 && exit ;;
+            --list-sdks) echo 11.0.100 && exit ;;
             */Tenure.TestRunner.dll)
                 read -r native || exit 130
                 echo "$TENURE_WITHHELD" >"$TREE/artifacts/withheld"

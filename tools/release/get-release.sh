@@ -24,6 +24,8 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' INT TERM
 git -C "$root" archive "$commit" | tar -x -C "$work"
 cd "$work"
+# The release keeps its framework, but is built by the present SDK and runs on the present runtime.
+cp "$root/global.json" .
 # The command, and the packages that it does not contain.
 projects=$(grep -l Package.props src/*/*.csproj)
 # shellcheck disable=SC2086 # The list is meant to be split.
@@ -32,6 +34,7 @@ echo "<Solution>$(printf '<Project Path="%s" />' $projects)</Solution>" >Release
 compiler_settings dotnet build Release.slnx --configuration Release -maxCpuCount:1 -nodeReuse:false --verbosity quiet \
     -p:UseSharedCompilation=true -p:ShouldUnsetParentConfigurationAndPlatform=false \
     -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:DebugType=none \
+    -p:RollForward=Major -p:RestoreLockedMode=false -p:TreatWarningsAsErrors=false \
     -p:SourceRevisionId="$(git -C "$root" rev-parse "$commit")" >build.log 2>&1 9>&- </dev/null || {
     cat build.log >&2
     exit 1

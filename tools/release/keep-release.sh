@@ -112,7 +112,7 @@ fences() {
     cp "$root/tools/release/Fences.cs" "$work"
     cat >"$work/Fences.csproj" <<END
 <Project Sdk="Microsoft.NET.Sdk.Web">
-  <PropertyGroup><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable></PropertyGroup>
+  <PropertyGroup><TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable></PropertyGroup>
   <ItemGroup><Reference Include="$root/artifacts/releases/$release/*.dll" Exclude="$root/artifacts/releases/$release/tenure.dll" /></ItemGroup>
 </Project>
 END

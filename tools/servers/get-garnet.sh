@@ -5,6 +5,6 @@ set -eu
 
 begin_unpacking "$@"
 [ ! -d "$folder/garnet-server" ] || exit 0
-dotnet tool install garnet-server --version 2.2.13 --tool-path "$work/garnet-server/bin"
+dotnet tool install garnet-server --version 2.2.16 --allow-roll-forward --tool-path "$work/garnet-server/bin"
 find "$work" -name '*.nupkg' -delete
 keep garnet-server

@@ -14,7 +14,7 @@ libraries=/usr/lib/x86_64-linux-gnu
 runtime() {
     cat >"$work/packs.csproj" <<PROJECT
 <Project Sdk="Microsoft.NET.Sdk">
-  <PropertyGroup><TargetFramework>net10.0</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
+  <PropertyGroup><TargetFramework>net11.0</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
   <Target Name="AddPacks" BeforeTargets="CollectPackageDownloads">
     <ItemGroup>
       <PackageDownload Version="[\$(BundledNETCoreAppPackageVersion)]"

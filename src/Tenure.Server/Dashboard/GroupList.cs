@@ -81,6 +81,6 @@ internal sealed class GroupList
             MinCreateRevision = token,
             MaxCreateRevision = token,
         };
-        return root.Range(candidate) is RangeResult found && found.KeyValues.Any();
+        return root.Range(candidate) is RangeResult found && found.KeyValues.Count > 0;
     }
 }

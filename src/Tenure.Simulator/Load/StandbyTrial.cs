@@ -52,6 +52,8 @@ internal sealed class StandbyTrial(LoadedCluster cluster, NodeMachine leader, Ra
         {
             IsRefusedOnce = random.Chance(300),
         };
+        // A read of the reserves' record would lead the standby away from the slow member before its renewal does.
+        standby.Election.MayHaveReserves = false;
         Leadership? former = null, next = null;
         first.Tasks.Start(async () => former = await first.Election.CampaignAsync());
         cluster.Demand("progress", "a candidate does not win", Lease, () => former is not null);

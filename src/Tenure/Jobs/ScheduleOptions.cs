@@ -23,9 +23,9 @@ public sealed class ScheduleOptions : IOptionTable
     public string TimeZone { get; set; } = Timetable.Utc;
 
     /// <summary>
-    /// What happens to ticks that could not start within a minute, or within two leases or a takeover if that is longer. Unless you
-    /// set it, an atomic job that takes its tick runs the newest 500, and other jobs the latest. An atomic job then lists the rest as
-    /// failed.
+    /// What happens to ticks that could not start within a minute, or within two leases or Consul's takeover if that is longer.
+    /// Unless you set it, an atomic job that takes its tick runs the newest 500, and other jobs the latest. An atomic job then lists
+    /// the rest as failed.
     /// </summary>
     public MissedTicks? Missed { get; set; }
 

@@ -82,6 +82,7 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
     private async Task CreateIfMissingAsync(CancellationToken over)
     {
         using LeaderElection candidate = OpenCandidate(tokensAbove: 0);
+        candidate.MayHaveReserves = false;
         if (await candidate.Backend.Capabilities.ReadLastTokenAsync!(over) > 0) return;
 
         // A backend that has lost data often fails for a while too, and a new candidate would begin the wait again.

@@ -60,7 +60,9 @@ public sealed class ReplicaTests
         bool isCutOff = false;
         await using Replica web = await Replica.StartAsync(builder => Join(builder, "outbox").Services.AddSingleton<TimeProvider>(clock));
         await using Replica other = await Replica.StartAsync(
-            builder => Join(builder, "outbox", () => Volatile.Read(ref isCutOff) ? new IOException("no route") : null), name: "web-2");
+            // A leader would stay listed.
+            builder => Join(builder, "outbox", () => Volatile.Read(ref isCutOff) ? new IOException("no route") : null).ObserveOnly(),
+            name: "web-2");
         await ListsAsync(web, "web-1 Running, web-2 Running");
 
         Volatile.Write(ref isCutOff, true);

@@ -38,7 +38,7 @@ internal sealed record Findings(int ExitCode, JsonElement[] All)
         new(OfCheck(check).First().GetProperty("advice").GetString().ShouldNotBeNull(string.Join("; ", Of(check))));
 
     private static Findings Parse(CommandOutput output) =>
-        new(output.ExitCode, [.. output.Lines.Select(line => JsonDocument.Parse(line).RootElement)]);
+        new(output.ExitCode, [.. output.Lines.Select(line => JsonElement.Parse(line))]);
 
     private IEnumerable<JsonElement> OfCheck(string check) => All.Where(finding => finding.GetProperty("check").GetString() == check);
 }

@@ -22,7 +22,7 @@ public sealed class Client(string endpoints, string prefix)
     public async Task<JsonElement> JsonAsync(params string[] arguments)
     {
         IReadOnlyList<string> lines = await RunAsync([.. arguments, "--write-out", "json"]);
-        return JsonDocument.Parse(string.Join('\n', lines)).RootElement;
+        return JsonElement.Parse(string.Join('\n', lines));
     }
 
     /// <summary>Runs a command that must be refused, and returns the exit code and the last line on standard error.</summary>

@@ -42,7 +42,7 @@ public sealed class MongoBackendTests
         user.Environment["PATH"] = $"{Path.GetDirectoryName(mongod)}:{user.Environment["PATH"]}";
         if (!TestRun.IsLong) user.Environment["MONGO_MEMBERS"] = "1";
         string tests = TestRun.Choose(
-            $"Tests/bin/Debug/net10.0/MongoBackend.Tests.dll --filter '{UsualTests}'", "Tests --no-build");
+            $"Tests/bin/Debug/net11.0/MongoBackend.Tests.dll --filter '{UsualTests}'", "Tests --no-build");
 
         // Without the setting, `dotnet test` would also succeed if it found no test.
         await user.TypeAsync("mongo", $"dotnet test {tests} -- RunConfiguration.TreatNoTestsAsError=true");

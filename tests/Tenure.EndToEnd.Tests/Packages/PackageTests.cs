@@ -15,8 +15,8 @@ public sealed class PackageTests
 
         string[] assemblies = [.. packages.SelectMany(AssembliesOf)];
 
-        assemblies.ShouldContain("lib/net10.0/Tenure.Elections.dll");
-        assemblies.ShouldContain("lib/net10.0/Tenure.Node.dll");
+        assemblies.ShouldContain("lib/net11.0/Tenure.Elections.dll");
+        assemblies.ShouldContain("lib/net11.0/Tenure.Node.dll");
         assemblies.ShouldBeUnique();
     }
 
@@ -29,11 +29,11 @@ public sealed class PackageTests
             from package in libraries.Values
             from file in AssembliesOf(package)
             from name in ReferencesOf(package.Files[file])
-            where name.StartsWith("Tenure.", StringComparison.Ordinal) && !Brings(package, $"lib/net10.0/{name}.dll")
+            where name.StartsWith("Tenure.", StringComparison.Ordinal) && !Brings(package, $"lib/net11.0/{name}.dll")
             select $"{package.Id} lacks {name}";
 
         missing.ShouldBeEmpty();
-        libraries.Values.Where(package => Brings(package, "lib/net10.0/Tenure.Wire.dll")).Select(package => package.Id)
+        libraries.Values.Where(package => Brings(package, "lib/net11.0/Tenure.Wire.dll")).Select(package => package.Id)
             .ShouldBe(["Tenure.Embedded", "Tenure.Etcd"], ignoreOrder: true);
 
         bool Brings(Package package, string file) => package.Files.ContainsKey(file) || package.Metadata("group").Elements()
@@ -59,7 +59,7 @@ public sealed class PackageTests
     [Fact]
     public async Task A_packaged_readme_differs_from_its_source_only_in_its_links()
     {
-        Package library = (await Package.BuildAllAsync()).Single(package => package.Files.ContainsKey("lib/net10.0/Tenure.Elections.dll"));
+        Package library = (await Package.BuildAllAsync()).Single(package => package.Files.ContainsKey("lib/net11.0/Tenure.Elections.dll"));
         string[] lines = File.ReadAllLines(Path.Combine(SourceTree.Root, "src", "Tenure", "README.md"), System.Text.Encoding.Latin1);
 
         lines.Except(library.Files["README.md"].Split('\n')).ShouldAllBe(line => line.Contains("](../../"));
@@ -72,7 +72,7 @@ public sealed class PackageTests
         using TempFolder folder = new();
         System.IO.Compression.ZipFile.ExtractToDirectory(command.Path, folder.FullName);
 
-        CommandOutput version = await Command.RunAsync("dotnet", [folder["tools/net10.0/any/tenure.dll"], "--version"]);
+        CommandOutput version = await Command.RunAsync("dotnet", [folder["tools/net11.0/any/tenure.dll"], "--version"]);
 
         command.Name.ShouldEndWith($".any.{version.Text.Split('+')[0]}.nupkg");
     }
@@ -84,7 +84,7 @@ public sealed class PackageTests
 
         string[][] shipped =
         [
-            .. JsonDocument.Parse(command.Files["tools/net10.0/any/tenure.deps.json"]).RootElement.GetProperty("libraries")
+            .. JsonElement.Parse(command.Files["tools/net11.0/any/tenure.deps.json"]).GetProperty("libraries")
                 .EnumerateObject().Select(library => library.Name.Split('/')).Where(parts => Dependencies.Current.ContainsKey(parts[0])),
         ];
 

@@ -16,7 +16,7 @@ internal sealed class SdkReplica : IAsyncDisposable
         settings["OTEL_METRIC_EXPORT_INTERVAL"] = "1000";
         settings["Peer"] = $"127.0.0.1:{_peer.Number}";
         settings["Data"] = _data.FullName;
-        Process = ChildProcess.Start("dotnet", [$"bin/Debug/net10.0/{Path.GetFileName(project)}.dll"], settings, project);
+        Process = ChildProcess.Start("dotnet", [$"bin/Debug/net11.0/{Path.GetFileName(project)}.dll"], settings, project);
     }
 
     public ChildProcess Process { get; }

@@ -9,16 +9,15 @@ namespace Tenure.EndToEnd.Tests.Packages;
 /// <param name="Packages">The names and versions of further packages that the project names.</param>
 internal sealed record SdkTemplate(string Name, string Services, string Pipeline, KeyValuePair<string, string>[] Packages)
 {
+    private const string Provider = "Npgsql.EntityFrameworkCore.PostgreSQL";
     private const string Swagger = "builder.Services.AddEndpointsApiExplorer().AddSwaggerGen();";
 
     private static readonly KeyValuePair<string, string>[] Telemetry =
     [
-        new("Serilog.AspNetCore", "10.0.0"),
-        new("OpenTelemetry.Extensions.Hosting", "1.21.0"),
-        new("OpenTelemetry.Exporter.Console", "1.21.0"),
+        new("Serilog.AspNetCore", "11.0.1"),
+        new("OpenTelemetry.Extensions.Hosting", "1.22.0"),
+        new("OpenTelemetry.Exporter.Console", "1.22.0"),
     ];
-
-    private static readonly KeyValuePair<string, string> Provider = new("Npgsql.EntityFrameworkCore.PostgreSQL", "10.0.0");
 
     private static readonly SdkTemplate[] Usual =
     [
@@ -26,12 +25,12 @@ internal sealed record SdkTemplate(string Name, string Services, string Pipeline
             "webapi",
             $"References.PrintMissing(); builder.AddReports(); builder.AddEndpoints(); {Swagger}",
             "app.MapEndpoints(); app.UseSwagger();",
-            [new("Swashbuckle.AspNetCore", "10.3.1"), Provider, .. Dependencies.Current]),
+            [new("Swashbuckle.AspNetCore", "11.0.1"), new(Provider, "11.0.0"), .. Dependencies.Current]),
         new(
             "mvc",
             $"References.PrintMissing(); builder.AddReports(); builder.AddEndpoints(); {Swagger}",
             "app.MapEndpoints(); app.UseSwagger();",
-            [new("Swashbuckle.AspNetCore", "9.0.6"), Provider, .. Dependencies.Lowest]),
+            [new("Swashbuckle.AspNetCore", "9.0.6"), new(Provider, "10.0.0"), .. Dependencies.Lowest]),
         new("webapiaot", "builder.AddEndpoints();", "app.MapEndpoints();", []),
     ];
 

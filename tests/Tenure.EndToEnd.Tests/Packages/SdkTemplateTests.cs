@@ -74,8 +74,8 @@ public sealed class SdkTemplateTests(SdkServices services) : IClassFixture<SdkSe
 
         foreach (string document in documents)
         {
-            JsonElement operation = JsonDocument.Parse(await replica.Client.GetStringAsync(document))
-                .RootElement.GetProperty("paths").GetProperty("/report").GetProperty("put");
+            JsonElement operation = JsonElement.Parse(await replica.Client.GetStringAsync(document))
+                .GetProperty("paths").GetProperty("/report").GetProperty("put");
             JsonElement header = operation.GetProperty("parameters").EnumerateArray().ShouldHaveSingleItem();
             $"{header.GetProperty("in")} {header.GetProperty("name")}".ShouldBe("header Fencing-Token");
             header.GetProperty("required").GetBoolean().ShouldBeTrue();

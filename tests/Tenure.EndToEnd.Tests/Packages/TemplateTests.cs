@@ -21,7 +21,7 @@ public sealed class TemplateTests
 
         using PortLease port = PortLease.Take();
         string url = $"http://127.0.0.1:{port.Number}";
-        string[] arguments = ["bin/Debug/net10.0/worker.dll", "--environment=Development", $"--urls={url}"];
+        string[] arguments = ["bin/Debug/net11.0/worker.dll", "--environment=Development", $"--urls={url}"];
         await using ChildProcess worker = ChildProcess.Start("dotnet", arguments, user.Environment, user["work/worker"]);
         await worker.Output.WaitForAsync(line => line.Contains("Application started", StringComparison.Ordinal), "the start");
         await user.TypeAsync("work", $$"""curl --fail {{url}}/tenure/api/jobs/run --json '{"name":"report"}'""");

@@ -54,7 +54,7 @@ public sealed class FirstMinute(ITestOutputHelper report)
         await user.TypeAsync("work", "dotnet new worker\ndotnet add package Tenure.Etcd\n");
         await WriteProgramAsync(user, tenure);
         await user.TypeAsync("work", "dotnet build");
-        await WorkerWritesAsync(user, tenure, "work", "dotnet", user["work/bin/Debug/net10.0/work.dll"]);
+        await WorkerWritesAsync(user, tenure, "work", "dotnet", user["work/bin/Debug/net11.0/work.dll"]);
         report.WriteLine($"The first minute took {clock.Elapsed.TotalSeconds:F0} s.");
 
         if (!TestRun.IsLong) return;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Tenure.EndToEnd.Tests.Packages;
 using static Tenure.EndToEnd.Tests.Readme.TutorialTests;

@@ -150,7 +150,7 @@ internal sealed partial class Site : IAsyncDisposable
 
     /// <summary>Writes a key, and returns the revision, which is a fencing token.</summary>
     public async Task<long> PutAsync(string machine, string key) =>
-        JsonDocument.Parse(await RunAsync(machine, $"etcdctl put {key} value --write-out json")).RootElement
+        JsonElement.Parse(await RunAsync(machine, $"etcdctl put {key} value --write-out json"))
             .GetProperty("header").GetProperty("revision").GetInt64();
 
     /// <summary>

@@ -26,7 +26,7 @@ internal static class Replica
             });
         builder.Services.AddTenure($"shop_{election}").WithoutDatabase(jobs => jobs.UsePostgres(database).Configure(Configure))
             .AddJob<IServiceProvider>(
-                $"job_{election}", schedule, (_, _) => Console.Out.WriteLineAsync("ran the job"), job => job.TimeZone = zone);
+                $"job_{election}", schedule, (_, lost) => Console.Out.WriteLineAsync("ran the job", lost), job => job.TimeZone = zone);
 
         await builder.Build().RunAsync();
         Console.WriteLine("stopped");

@@ -47,7 +47,7 @@ internal static class ClockReplica
     }
 
     private static Task PrintTickAsync(IServiceProvider services, Tick tick, CancellationToken lost) =>
-        Console.Out.WriteLineAsync($"tick {tick.Job} {tick.Time.ToUnixTimeSeconds()}");
+        Console.Out.WriteLineAsync($"tick {tick.Job} {tick.Time.ToUnixTimeSeconds()}", CancellationToken.None);
 
     private static Task PrintAsync(string role, Leadership leadership, CancellationToken lost)
     {

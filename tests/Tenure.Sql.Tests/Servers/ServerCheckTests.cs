@@ -65,7 +65,7 @@ public sealed class ServerCheckTests(PostgresDatabase postgres) : IClassFixture<
 
         await check.CompareAsync(default);
 
-        check.GetStatus().Problems.Any().ShouldBe(differ);
+        (check.GetStatus().Problems.Count > 0).ShouldBe(differ);
     }
 
     [SkippableFact]
@@ -131,7 +131,7 @@ public sealed class ServerCheckTests(PostgresDatabase postgres) : IClassFixture<
 
         await check.CompareAsync(default);
 
-        check.GetStatus().Problems.Any().ShouldBe(differ);
+        (check.GetStatus().Problems.Count > 0).ShouldBe(differ);
 
         static StandInProbe Probe(string identity, string user) => new(() =>
         {

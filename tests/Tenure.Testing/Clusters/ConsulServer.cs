@@ -143,7 +143,7 @@ public sealed class ConsulServer : IAsyncDisposable
     /// <summary>Asks it something as the operator, and returns one of the response's fields; of a list, the first one's.</summary>
     public async Task<string> AskAsync(HttpMethod method, string path, string body, string field)
     {
-        JsonElement answer = JsonDocument.Parse(await AskAsync(method, path, body)).RootElement;
+        JsonElement answer = JsonElement.Parse(await AskAsync(method, path, body));
         JsonElement first = answer.ValueKind == JsonValueKind.Array ? answer[0] : answer;
         return first.TryGetProperty(field, out JsonElement value) ? value.ToString() : "";
     }

@@ -52,7 +52,7 @@ public abstract partial class SampleSuite
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Name;
         string built = Path.Combine(
             SourceTree.Root, "samples", sample, "bin", $"{char.ToUpperInvariant(configuration[0])}{configuration[1..]}");
-        return Path.Combine(built, "net10.0", $"{sample}.dll");
+        return Path.Combine(built, "net11.0", $"{sample}.dll");
     }
 
     [GeneratedRegex("Leading with token ([0-9]+)")]

@@ -69,6 +69,33 @@ public sealed class HostWithoutWorkTests : Replicas
     }
 
     [Fact]
+    public async Task Only_one_of_several_tries_follows_it()
+    {
+        IHost[] hosts = [await StartAsync("a"), await StartAsync("b"), await StartAsync("c")];
+        await Eventually.IsTrueAsync("a leader", () => hosts.Any(host => host.Get<ILeaderStatus>().IsLeader));
+
+        // The winner keeps its leadership, so a try that waited for it would not return in time.
+        Leadership?[] tries = await Task.WhenAll(hosts.Select(host => host.Get<ILeaderElection>().TryCampaignAsync().AsTask()))
+            .WaitAsync(Eventually.Deadline / 2);
+
+        await tries.OfType<Leadership>().ShouldHaveSingleItem().DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_try_waits_for_its_handover_although_an_earlier_one_has_asked_for_that()
+    {
+        IHost a = await StartAsync("a");
+        await LeadsAsync(a);
+        LeaderElection b = (await StartAsync("b", election => election.ObserveOnly())).Services.Election("work");
+        Failure = (name, key) => name == "a" && key.Contains(ReserveRecord.Key, StringComparison.Ordinal) ? new IOException("late") : null;
+        (await b.Reserves.RequestHandoverAsync(default)).ShouldBeTrue();
+
+        LeaderInfo? rival = await new UnopposedCampaign(b, retryFor: TimeSpan.Zero).FindLeaderAsync(default);
+
+        rival.ShouldBeNull();
+    }
+
+    [Fact]
     public async Task It_hands_over_to_a_job_of_its_name()
     {
         IHost a = await StartAsync("a");

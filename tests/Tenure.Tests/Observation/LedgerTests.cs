@@ -146,7 +146,7 @@ public sealed class LedgerTests : IDisposable
         string[] lines = File.ReadAllLines(Path);
         lines.Length.ShouldBe(3);
         lines[0].ShouldBe("{\"time\":");
-        JsonDocument.Parse(lines[1]).RootElement.Text("message").ShouldBe("1 Text with\nanother line");
+        JsonElement.Parse(lines[1]).Text("message").ShouldBe("1 Text with\nanother line");
     }
 
     [Theory]

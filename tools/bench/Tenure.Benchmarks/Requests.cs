@@ -3,9 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Dapper;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Tenure.Benchmarks;

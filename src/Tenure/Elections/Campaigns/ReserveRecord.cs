@@ -75,7 +75,7 @@ internal sealed partial class ReserveRecord(LeaderElection election)
     /// <summary>Tells all others that a candidate which is no reserve waits or leads.</summary>
     public void StartClosing() => _ = _runtime.Run(() => TryChangeAsync(Closed, election.Disposed));
 
-    /// <summary>Asks the reserves to hand over. Returns false if the leader is none, or if another candidate will follow it.</summary>
+    /// <summary>Asks the reserves to hand over. Returns false if no reserve leads, or if another candidate will follow it.</summary>
     public Task<bool> RequestHandoverAsync(CancellationToken cancellationToken) => TryChangeAsync(Closing, cancellationToken);
 
     /// <summary>Returns false if the record is closed, missing or out of reach.</summary>
@@ -83,12 +83,15 @@ internal sealed partial class ReserveRecord(LeaderElection election)
     {
         try
         {
-            while (await Document.ReadAsync(cancellationToken) is { State: Open or Closing } seen)
-            {
-                if (seen.State == state || await Document.TryWriteAsync(state, seen.Version, cancellationToken) is not null) return true;
-            }
+            string? found = null;
+            await Document.UpdateAsync(Change, cancellationToken);
+            return found is Open or Closing;
 
-            return false;
+            string? Change(Versioned<string?> seen)
+            {
+                found = seen.State;
+                return found is Open or Closing && found != state ? state : null;
+            }
         }
         catch (Exception exception)
         {

@@ -79,8 +79,12 @@ internal sealed class ScheduleRunner
     private long Now => Timetable.Now(_clock);
 
     /// <summary>How late a tick may start before it counts as missed. A takeover must fit into this time.</summary>
-    public static TimeSpan GraceOf(LeaderElection candidate) =>
-        (candidate.Options.LeaseDuration * 2).AtLeast(candidate.MaxTakeover * 1.1).AtLeast(MinGrace);
+    /// <remarks>A long interval of polls does not count, because users choose it where notifications do the work.</remarks>
+    public static TimeSpan GraceOf(LeaderElection candidate)
+    {
+        TimeSpan grace = (candidate.Options.LeaseDuration * 2).AtLeast(MinGrace);
+        return candidate.Backend.Capabilities.ReadersTimeLeases ? grace : grace.AtLeast(candidate.MaxTakeover * 1.1);
+    }
 
     /// <summary>Returns when the leadership has ended or <paramref name="stopping"/> is cancelled, and no run is left.</summary>
     /// <param name="leadership">The caller resigns afterwards.</param>
