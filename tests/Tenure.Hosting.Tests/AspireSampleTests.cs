@@ -1,5 +1,3 @@
-using System.Net.Http.Json;
-
 namespace Tenure.Hosting.Tests;
 
 /// <summary>Runs the sample's AppHost, with Aspire's own orchestrator and dashboard, and without Docker.</summary>

@@ -1,5 +1,3 @@
-using System.Net.Http.Json;
-
 namespace Tenure.Hosting.Tests.Resumption;
 
 /// <summary>Three members of <c>tenure serve</c>. Each of the two followers can fall behind, while it still responds.</summary>
