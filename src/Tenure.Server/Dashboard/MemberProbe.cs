@@ -110,7 +110,8 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
     {
         OperationCanceledException => "does not respond in time",
         HttpRequestException { InnerException: ConnectException { IsRefused: true } } => "refuses connections",
-        HttpRequestException { InnerException: AuthenticationException distrust } => $"cannot be trusted: {distrust.Message}",
+        HttpRequestException { InnerException: AuthenticationException distrust } =>
+            $"cannot be trusted: {distrust.GetBaseException().Message}",
         HttpRequestException { InnerException: ConnectException failure } => $"cannot be reached: {failure.Message}",
         SocketException => "resets connections",
         _ => "sends an invalid response",

@@ -188,7 +188,7 @@ public sealed class TlsPortTests : IDisposable
     {
         (Task serving, Task<string> calling) = await DialAsync(server, client);
         await ((Task)calling).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return (await Should.ThrowAsync<AuthenticationException>(serving)).Message;
+        return (await Should.ThrowAsync<AuthenticationException>(serving)).GetBaseException().Message;
     }
 
     private static async Task<(Task Serving, Task<string> Calling)> DialAsync(TlsPort server, TlsPort client)

@@ -72,7 +72,9 @@ public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, st
     {
         (await Command.RunAsync("sh", ["-c", server.Client], Page.Blocks("sql")[0])).ShouldSucceed();
         await CreateProjectAsync(user);
-        await user.TypeAsync("Shop", Page.Blocks("sh", section)[0]);
+        const string Removal = "dotnet remove package Microsoft.EntityFrameworkCore.Sqlite";
+        (await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "docs/backends/sql.md"))).ShouldContain(Removal);
+        await user.TypeAsync("Shop", $"{Removal}\n{Page.Blocks("sh", section)[0]}");
         IReadOnlyList<string> code = Page.Blocks("csharp", section);
         await SwitchDatabaseAsync(user, code[0].Replace("localhost", $"127.0.0.1;Port={server.Port}").Replace("8.4.2-mysql", version));
         string job = user["Shop/NightlyReport.cs"];

@@ -39,9 +39,11 @@ public sealed partial class TutorialTests
         (await postgres.AskAsync("SELECT count(*) FROM pg_database WHERE datname = 'shop'")).ShouldBe(1L);
     }
 
-    [SkippableFact]
+    [SkippableTheory]
     [Trait("Category", "All")]
-    public async Task With_Pomelo_9_the_service_stops_and_names_a_provider_that_works()
+    [InlineData("Pomelo.EntityFrameworkCore.MySql --version 9.0.0", "use Microting.EntityFrameworkCore.MySql")]
+    [InlineData("Microting.EntityFrameworkCore.MySql --version 10.0.12", "give all of EF Core's packages the major version")]
+    public async Task With_a_provider_for_an_earlier_EF_Core_the_service_stops_and_says_what_works(string package, string advice)
     {
         using Newcomer user = await Newcomer.ArriveAsync();
         await CreateProjectAsync(user);
@@ -50,12 +52,12 @@ public sealed partial class TutorialTests
             builder.Services.AddDbContext<ShopContext>(options =>
                 options.UseMySql("Server=127.0.0.1;Port={unused.Number}", new MySqlServerVersion(new Version(8, 4))));
             """);
-        await user.TypeAsync("Shop", "dotnet add package Pomelo.EntityFrameworkCore.MySql --version 9.0.0; dotnet build --output out");
+        await user.TypeAsync("Shop", $"dotnet add package {package}; dotnet build --output out");
 
         CommandOutput start = await Command.RunAsync(
-            "dotnet", ["out/Shop.dll", "--urls", "http://127.0.0.1:0"], workingDirectory: user["Shop"]);
+            "dotnet", ["out/Shop.dll", "--environment", "Development", "--urls", "http://127.0.0.1:0"], workingDirectory: user["Shop"]);
 
-        start.ErrorText.ShouldContain("does not support this EF Core; use Microting.EntityFrameworkCore.MySql");
+        start.ErrorText.ShouldContain($"does not support this EF Core; {advice}");
     }
 
     private static async Task RunReplicasAsync(Newcomer user)

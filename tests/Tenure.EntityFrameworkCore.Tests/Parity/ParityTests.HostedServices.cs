@@ -24,10 +24,7 @@ public sealed partial class ParityTests
             all.AddKeyedSingleton<Poller>("key").AddHostedService(services => services.GetRequiredKeyedService<Poller>("key")))),
         ["a disposable singleton behind an interface"] = new(host => host.Run<DisposablePoller>(all => all
             .AddSingleton<IPoller, DisposablePoller>()
-            .AddHostedService(services => (DisposablePoller)services.GetRequiredService<IPoller>())))
-        {
-            Difference = new("The container has one registration less to dispose of.", "start poller1, stop poller1, dispose poller1"),
-        },
+            .AddHostedService(services => (DisposablePoller)services.GetRequiredService<IPoller>()))),
         ["a factory beside a singleton"] = new(host =>
             host.Run<Poller>(all => all.AddSingleton<Poller>().AddHostedService(_ => new Poller(host.Trace, "mails")))),
         ["a class beside a singleton"] = new(host =>

@@ -40,9 +40,15 @@ public sealed partial class ParityTests
                         + "+writer3, =leaf1 writer3, -writer3, done, -leaf1"),
                 },
             ["forwarding"] = Row(
-                all => all.AddScoped<Leaf>().AddScoped<Part>(Get<Leaf>).AddScoped<User<Leaf>>(), Get<Part>, Get<User<Leaf>>),
+                all => all.AddScoped<Leaf>().AddScoped<Part>(Get<Leaf>).AddScoped<User<Leaf>>(), Get<Part>, Get<User<Leaf>>) with
+            {
+                Difference = DisposedTwice,
+            },
             ["transient forwarding"] = Row(
-                all => all.AddScoped<Leaf>().AddTransient<Part>(Get<Leaf>).AddTransient<User<Leaf>>(), Get<Part>, Get<User<Leaf>>),
+                all => all.AddScoped<Leaf>().AddTransient<Part>(Get<Leaf>).AddTransient<User<Leaf>>(), Get<Part>, Get<User<Leaf>>) with
+            {
+                Difference = DisposedTwice,
+            },
             ["forwarding to a singleton"] = Row(all => all.AddSingleton<Leaf>().AddScoped<Part>(Get<Leaf>), Get<Part>),
             ["decorated"] = Row(all => all.AddScoped<Part, Leaf>().Decorate<Part, Writer<Part>>(), Get<Part>, Get<Part>),
             ["a factory that returns null"] = Row(all => all.AddScoped<Part>(_ => null!), scope => scope.GetService<Part>(), Get<Part>),
@@ -59,17 +65,17 @@ public sealed partial class ParityTests
                 Get<Part>, Get<Flushing>),
             ["only asynchronous disposal"] = Row(
                 all => all.AddScoped(scope => new OnlyAsync(Get<ServiceTrace>(scope))).AddScoped<Leaf>(), Get<OnlyAsync>, Get<Leaf>),
-            ["a disposal that throws"] = Row(all => all.AddScoped<Writer<Shop>>().AddScoped<Broken>(), Get<Writer<Shop>>, Get<Broken>) with
-            {
-                Difference = new(
-                    "An asynchronous disposal goes on, so that the contexts close their connections.",
-                    "+writer1, =writer1, =broken, -writer1, FormatException, +writer2, =writer2, =broken, FormatException, done"),
-            },
+            ["a disposal that throws"] = Row(all => all.AddScoped<Writer<Shop>>().AddScoped<Broken>(), Get<Writer<Shop>>, Get<Broken>),
             ["Autofac"] = WithAutofac(Row(
                 all => all.AddScoped<Leaf>().AddKeyedScoped<Part, Writer<Leaf>>("a"),
                 Keyed("a"), scope => scope.GetKeyedService<Part>("b"), scope => scope.GetService<Leaf>(),
                 scope => Autofac.ResolutionExtensions.Resolve<Leaf>(scope.GetAutofacRoot()))),
         };
+
+        private static TraceDifference DisposedTwice => new(
+            "The work's scope cannot know that the container also disposes of what a factory returns.",
+            "+leaf1, =leaf1, +user1>leaf1, =user1>leaf1, -user1>leaf1, -leaf1, -leaf1, "
+            + "+leaf2, =leaf2, +user2>leaf2, =user2>leaf2, -user2>leaf2, -leaf2, -leaf2, done");
 
         private static T Get<T>(IServiceProvider scope)
             where T : notnull => scope.GetRequiredService<T>();

@@ -50,7 +50,7 @@ public sealed class TlsTests : IDisposable
         {
             AuthenticationException refused =
                 await Should.ThrowAsync<AuthenticationException>(ConnectAsync(trusted.Pem + "\n" + former.Pem, server));
-            refused.Message.ShouldStartWith("the server's certificate, of 'CN=server', is not valid: ");
+            refused.GetBaseException().Message.ShouldStartWith("the server's certificate, of 'CN=server', is not valid: ");
         }
     }
 
@@ -66,7 +66,7 @@ public sealed class TlsTests : IDisposable
         (string certificate, string key) = stranger.Issue("server");
         (string, string) server = (string.Join('\n', certificate, stranger.Pem, strangersRoot.Pem, other.Pem), key);
         AuthenticationException refused = await Should.ThrowAsync<AuthenticationException>(ConnectAsync(trusted: _between.Pem, server));
-        refused.Message.ShouldBe(
+        refused.GetBaseException().Message.ShouldBe(
             "the server's certificate, of 'CN=server', is not valid: the key of 'CN=between' that has signed it is not trusted");
     }
 
@@ -125,7 +125,7 @@ public sealed class TlsTests : IDisposable
         using TestAuthority stranger = new("between");
         AuthenticationException refused =
             await Should.ThrowAsync<AuthenticationException>(ConnectAsync(trusted: _between.Pem, stranger.Issue("server")));
-        refused.Message.ShouldStartWith("the server's certificate, of 'CN=server', is ");
+        refused.GetBaseException().Message.ShouldStartWith("the server's certificate, of 'CN=server', is ");
     }
 
     [Fact]
@@ -134,7 +134,8 @@ public sealed class TlsTests : IDisposable
         using TestAuthority stranger = new("stranger");
         AuthenticationException refused =
             await Should.ThrowAsync<AuthenticationException>(ConnectAsync(trusted: _root.Pem, stranger.Issue("server")));
-        refused.Message.ShouldBe("the server's certificate, of 'CN=server', has the issuer 'CN=stranger', which is not trusted");
+        refused.GetBaseException().Message
+            .ShouldBe("the server's certificate, of 'CN=server', has the issuer 'CN=stranger', which is not trusted");
     }
 
     [Fact]
@@ -142,7 +143,7 @@ public sealed class TlsTests : IDisposable
     {
         AuthenticationException refused = await Should.ThrowAsync<AuthenticationException>(
             ConnectAsync(_root.Pem, _root.Issue("server"), called: "elsewhere"));
-        refused.Message.ShouldBe("the server's certificate, of 'CN=server', is not valid for this host name");
+        refused.GetBaseException().Message.ShouldBe("the server's certificate, of 'CN=server', is not valid for this host name");
     }
 
     [Fact]

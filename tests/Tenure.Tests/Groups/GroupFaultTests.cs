@@ -220,11 +220,11 @@ public sealed class GroupFaultTests
 
     private static async Task<string> RefusalAsync(GroupHost refused)
     {
-        Task run = refused.Host.Services.GetServices<IHostedService>().OfType<WorkloadService>().Single().ExecuteTask!;
-        LeaderElectionException refusal = await Should.ThrowAsync<LeaderElectionException>(() => run.WaitAsync(Eventually.Deadline));
+        CancellationToken stopping = refused.Host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        await Eventually.IsTrueAsync("the host stops", () => stopping.IsCancellationRequested);
         int exitCode = Environment.ExitCode;
         Environment.ExitCode = 0;
         exitCode.ShouldBe(1);
-        return refusal.Message;
+        return refused.Host.Services.Election("orders").Health.ServiceError!.Message;
     }
 }

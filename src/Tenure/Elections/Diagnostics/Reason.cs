@@ -52,7 +52,9 @@ internal static class Reason
         }
             && failed.GetBaseException() is ObjectDisposedException or SocketException or HttpRequestException
                 or (IOException and not HttpProtocolException);
-        return !isClosed ? null
+        // A server on .NET refuses a certificate with this alert, which names no cause.
+        bool isRefused = failed.GetBaseException().Message.EndsWith("alert internal error", StringComparison.Ordinal);
+        return !isClosed && !isRefused ? null
             : security?.ClientCertificateContext is null ? "the server closed the connection; it may need a client certificate"
             : "the server closed the connection; it may not accept the client's certificate";
     }

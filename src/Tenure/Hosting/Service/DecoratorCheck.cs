@@ -6,7 +6,7 @@ namespace Tenure;
 
 /// <summary>
 /// Finds each <see cref="WorkloadService"/> that the host knows only through a decorator. It runs as a validation of options,
-/// which the host makes between the creation and the start of its services, and which no decorator hides.
+/// which the host makes before it starts any service, and which no decorator hides.
 /// </summary>
 internal sealed class DecoratorCheck(IServiceProvider host)
 {
@@ -23,9 +23,9 @@ internal sealed class DecoratorCheck(IServiceProvider host)
 
     private void Run()
     {
-        if (_created.IsEmpty) return;
-        foreach (WorkloadService hidden in _created.Except(host.GetServices<IHostedService>().OfType<WorkloadService>()))
-            hidden.OnDecorated();
+        // The host has not created its services yet, so this call fills the queue.
+        WorkloadService[] known = [.. host.GetServices<IHostedService>().OfType<WorkloadService>()];
+        foreach (WorkloadService hidden in _created.Except(known)) hidden.OnDecorated();
     }
 
     private sealed class Trigger;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Tenure;
 
-// A decorator of all hosted services hides this one's lifecycle methods and its failure from the host. This part replaces them.
+// A decorator of all hosted services hides this one's lifecycle methods from the host. This part replaces them.
 internal sealed partial class WorkloadService
 {
     private bool _isDecorated;
@@ -23,11 +23,10 @@ internal sealed partial class WorkloadService
             hosted.Logger.LifecycleHidden(hosted.Name);
             // Only here can a fence still fail the start. But a later service may be the migration that creates it.
             if (!PrecedesApplicationService()) await RunCheckAsync(() => CheckFencesAsync(cancellationToken));
-            _lifetime?.ApplicationStarted.Register(() => _ = WatchAsync(StartedAsync(_lifetime.ApplicationStopping), stopsHost: true));
+            _lifetime?.ApplicationStarted.Register(() => _ = WatchAsync(StartedAsync(_lifetime.ApplicationStopping)));
         }
 
         await base.StartAsync(cancellationToken);
-        if (_isDecorated) _ = WatchAsync(ExecuteTask!, FailureStopsHost);
     }
 
     private bool PrecedesApplicationService() => hosted.Services.GetServices<IHostedService>()
@@ -36,14 +35,9 @@ internal sealed partial class WorkloadService
         .TakeWhile(layers => !layers.Contains(this))
         .Any(layers => !layers.Any(layer => layer is WorkloadService || layer.GetType().Namespace?.Split('.')[0] == "Microsoft"));
 
-    private async Task WatchAsync(Task task, bool stopsHost)
+    private async Task WatchAsync(Task check)
     {
-        await task.SuppressThrowing();
-        if (task.Exception?.InnerException is not { } failure) return;
-        _election.Health.RequestFailed(failure.Message, isFatal: true);
-        hosted.Logger.DecoratedElectionFailed(hosted.Name, failure);
-        if (!stopsHost) return;
-        if (Environment.ExitCode == 0) Environment.ExitCode = 1;
-        _lifetime?.StopApplication();
+        await check.SuppressThrowing();
+        if (check.Exception?.InnerException is { } failure) Fail(failure, stopsHost: true);
     }
 }

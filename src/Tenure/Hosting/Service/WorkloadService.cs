@@ -25,8 +25,6 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
     private bool _hasLifecycle;
     private bool _areFencesChecked;
 
-    private bool FailureStopsHost => _host.BackgroundServiceExceptionBehavior == BackgroundServiceExceptionBehavior.StopHost;
-
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         _hasLifecycle = true;
@@ -84,15 +82,23 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
         }
         catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
-            // The host stops because of this exception, but the process would end with exit code 0. Then no supervisor
-            // would start it again.
-            if (FailureStopsHost && Environment.ExitCode == 0) Environment.ExitCode = 1;
-            if (exception is not LeaderElectionException failure) throw;
-
-            // A host that ignores the exception keeps running without this workload, and its probes must show that.
-            _election.Health.RequestFailed(failure.Message, isFatal: true);
-            throw new FatalCampaignException(failure);
+            Fail(exception, stopsHost: _host.BackgroundServiceExceptionBehavior == BackgroundServiceExceptionBehavior.StopHost);
         }
+    }
+
+    /// <summary>The host would throw the failure out of <c>Run</c>, and the runtime would abort the process with a dump.</summary>
+    private void Fail(Exception failure, bool stopsHost)
+    {
+        // A host that ignores failures keeps running without this workload, and its probes must show that.
+        bool isOurs = failure is LeaderElectionException or FenceException;
+        _election.Health.RequestFailed(isOurs ? failure.Message : Reason.ForHealth(failure), isFatal: true);
+        hosted.Logger.DecoratedElectionFailed(
+            hosted.Name, failure is LeaderElectionException refusal ? new FatalCampaignException(refusal) : failure);
+        if (!stopsHost) return;
+
+        // After exit code 0, no supervisor would start the process again.
+        if (Environment.ExitCode == 0) Environment.ExitCode = 1;
+        _lifetime?.StopApplication();
     }
 
     private void Prepare()

@@ -87,9 +87,12 @@ internal sealed class ContextDataSource : DbDataSource
         // The options of the election are evaluated lazily, and the context has requested them again.
         InvalidOperationException when failure.Message.StartsWith("ValueFactory", StringComparison.Ordinal) =>
             "it depends on the election itself; pass a connection's name or a data source instead",
-        // NuGet only warns about Pomelo 9 with EF Core 10.
+        // NuGet only warns about a provider for an earlier EF Core, if at all.
         MissingMethodException or TypeLoadException when failure.Source is "Pomelo.EntityFrameworkCore.MySql" =>
             "its version of Pomelo does not support this EF Core; use Microting.EntityFrameworkCore.MySql, which is a fork of it",
+        MissingMethodException or TypeLoadException
+            when failure.Source?.Contains("EntityFrameworkCore", StringComparison.Ordinal) == true =>
+            $"{failure.Source} does not support this EF Core; give all of EF Core's packages the major version of your provider",
         _ => failure.Message.TrimEnd('.'),
     };
 

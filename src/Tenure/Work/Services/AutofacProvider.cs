@@ -31,7 +31,9 @@ internal static class AutofacProvider
     private static ConstructorInfo? Derive(Type provider)
     {
         if (!RuntimeFeature.IsDynamicCodeSupported) return null;
-        if (provider is not { FullName: ClassName, IsSealed: false }) return null;
+        // The provider of a scope may be a subclass.
+        if (provider.FullName != ClassName) return provider.BaseType is { } parent ? Derive(parent) : null;
+        if (provider.IsSealed) return null;
         if (provider.GetConstructors() is not [var inherited] || inherited.GetParameters() is not [var lifetimeScope]) return null;
 
         TypeBuilder type = AssemblyBuilder.DefineDynamicAssembly(new("Tenure.Autofac"), AssemblyBuilderAccess.RunAndCollect)
