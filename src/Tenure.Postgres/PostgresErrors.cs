@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Text;
 using Npgsql;
 
@@ -135,6 +136,11 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
 
     private LeaderElectionException Error(string what, bool isTransient, Exception inner) => new($"{place}: {what}", isTransient, inner);
 
-    private static string OneLine(Exception exception) =>
-        (exception.InnerException is { } inner ? $"{exception.Message}: {inner.Message}" : exception.Message).ReplaceLineEndings(" ");
+    private static string OneLine(Exception exception) => (exception.InnerException switch
+    {
+        null => exception.Message,
+        // It only says that it has an inner exception.
+        AuthenticationException { InnerException: { } cause } => $"{exception.Message}: {cause.Message}",
+        { } inner => $"{exception.Message}: {inner.Message}",
+    }).ReplaceLineEndings(" ");
 }

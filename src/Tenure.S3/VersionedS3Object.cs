@@ -54,7 +54,7 @@ public sealed class VersionedS3Object : IVersionedObject, IListableStore
     /// <inheritdoc/>
     public async Task<string?> TryWriteAsync(ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
     {
-        PutObjectRequest request = new();
+        Immediate.PutObjectRequest request = new();
         ConfigureWrite?.Invoke(request);
         request.BucketName = _bucket;
         request.Key = _key;
@@ -100,4 +100,16 @@ public sealed class VersionedS3Object : IVersionedObject, IListableStore
     /// S3 responds with 412 to another version, 404 to a deleted object, and 409 while somebody else writes or deletes it.
     /// </summary>
     private static bool IsRefusal(string code) => code is "PreconditionFailed" or "NoSuchKey" or "ConditionalRequestConflict";
+
+    private static class Immediate
+    {
+        /// <summary>
+        /// Sends its content without first asking the server, which would double the time of each renewal. The SDK finds a request's
+        /// endpoint by the name of its class, so that must stay the same.
+        /// </summary>
+        public sealed class PutObjectRequest : Amazon.S3.Model.PutObjectRequest
+        {
+            protected override bool Expect100Continue => false;
+        }
+    }
 }

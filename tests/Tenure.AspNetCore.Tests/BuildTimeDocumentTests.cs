@@ -22,7 +22,7 @@ public sealed class BuildTimeDocumentTests
         await using ChildProcess build = ChildProcess.Start(
             "dotnet",
             [
-                tool, "--assembly", service.Location, "--framework", ".NETCoreApp,Version=v10.0", "--project", "shop",
+                tool, "--assembly", service.Location, "--framework", ".NETCoreApp,Version=v11.0", "--project", "shop",
                 "--output", folder.FullName, "--file-list", folder["list"],
             ],
             new Dictionary<string, string> { [RunsStepsEarly] = runsStepsEarly },
