@@ -3,6 +3,7 @@
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <link.h>
+#include <pthread.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -47,8 +48,28 @@ uint32_t arc4random(void)
     return value;
 }
 
-// The destructors of thread-local objects do not run, which only leaks their memory.
-int __cxa_thread_atexit_impl(void (*destructor)(void *), void *object, void *library) { return 0; }
+// The runtime learns of a thread's end from the destructor of a thread-local object. Each thread has a stack of them.
+struct cleanup { void (*destructor)(void *); void *object; struct cleanup *earlier; };
+static pthread_key_t cleanups;
+
+static void clean_up(void *latest)
+{
+    for (struct cleanup *next, *each = latest; each != NULL; each = next) {
+        next = each->earlier;
+        each->destructor(each->object);
+        free(each);
+    }
+}
+
+__attribute__((constructor)) static void create_cleanups(void) { pthread_key_create(&cleanups, clean_up); }
+
+int __cxa_thread_atexit_impl(void (*destructor)(void *), void *object, void *library)
+{
+    struct cleanup *latest = malloc(sizeof *latest);
+    if (latest == NULL) return -1;
+    *latest = (struct cleanup){ destructor, object, pthread_getspecific(cleanups) };
+    return pthread_setspecific(cleanups, latest);
+}
 
 // The variants of _FORTIFY_SOURCE also get the size of the target.
 void *__memcpy_chk(void *target, const void *source, size_t length, size_t room) { return memcpy(target, source, length); }

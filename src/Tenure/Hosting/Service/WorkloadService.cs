@@ -80,9 +80,10 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
         {
             // The host has not stopped this service yet, and would treat the exception as a failure.
         }
-        catch (Exception exception) when (!stopping.IsCancellationRequested)
+        catch (Exception exception)
         {
-            Fail(exception, stopsHost: _host.BackgroundServiceExceptionBehavior == BackgroundServiceExceptionBehavior.StopHost);
+            bool isIgnored = _host.BackgroundServiceExceptionBehavior == BackgroundServiceExceptionBehavior.Ignore;
+            Fail(exception, stopsHost: !isIgnored && !stopping.IsCancellationRequested);
         }
     }
 
