@@ -116,6 +116,7 @@ public sealed class MySqlServer : IDatabaseServer
 
     private static async Task<MySqlServer> StartAsync(string program, DataTemplate template, string[] settings)
     {
+        Skip.If(Environment.GetEnvironmentVariable("TENURE_EF_CORE") == "11", "No provider for MySQL works with EF Core 11.");
         MySqlServer server = new(program, settings);
         await template.CopyToAsync(server._folder);
         await server.ServeAsync();

@@ -59,6 +59,9 @@ internal sealed class Archive(Action<DbContextOptionsBuilder> configure, int ver
 
     private sealed class History(ICurrentDbContext current) : IMigrationsAssembly
     {
+        /// <summary>EF Core 11 has this member.</summary>
+        public void AddMigrations(Assembly assembly) => throw new NotSupportedException();
+
         private static readonly Type[] Steps = [typeof(V1), typeof(V2), typeof(V3), typeof(V4), typeof(V5), typeof(V6)];
 
         public IReadOnlyDictionary<string, TypeInfo> Migrations =>

@@ -18,6 +18,9 @@ internal sealed class Store(DbContextOptions<Store> options) : TestContext(optio
 
     private sealed class History(ICurrentDbContext current) : IMigrationsAssembly
     {
+        /// <summary>EF Core 11 has this member.</summary>
+        public void AddMigrations(Assembly assembly) => throw new NotSupportedException();
+
         public IReadOnlyDictionary<string, TypeInfo> Migrations =>
             new Dictionary<string, TypeInfo> { ["20260101000000_Initial"] = typeof(Initial).GetTypeInfo() };
 

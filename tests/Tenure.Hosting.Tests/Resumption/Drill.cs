@@ -172,7 +172,7 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
         if (row.Failure is Failure.LostRequests) victim.ToBackend.ForEach(wire => wire.Lose(Direction.Requests));
         if (row.Failure is Failure.LostResponses) victim.ToBackend.ForEach(wire => wire.Lose(Direction.Responses));
         if (row.Failure is Failure.LostResponsesOfStandby) survivor.ToBackend.ForEach(wire => wire.Lose(Direction.Responses));
-        if (row.IsSlow) _replicas.ForEach(replica => replica.ToBackend.ForEach(wire => wire.DelayResponses(lease / 3)));
+        if (row.IsSlow) _replicas.ForEach(replica => replica.ToBackend.ForEach(wire => wire.DelayResponses(row.SlowResponse(lease))));
         if (row.HitsServer) await _backend.SignalLeaderAsync(row.Failure == Failure.ServerKill ? Signal.Kill : Signal.Stop);
         if (row.Failure is Failure.Pause or Failure.Vanish or Failure.LostKeysInPause) victim.Send(Signal.Stop);
         if (row.Failure is Failure.Vanish || row.Resets) victim.ResetConnections();

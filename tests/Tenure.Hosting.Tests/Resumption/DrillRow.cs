@@ -37,7 +37,7 @@ internal enum Failure
     /// <summary>The leader stops, while the first of two standbys gets no responses.</summary>
     LostResponsesOfStandby,
 
-    /// <summary>Each response to each replica takes a third of the lease.</summary>
+    /// <summary>Each response to each replica takes as long as the manual permits.</summary>
     SlowResponses,
 
     /// <summary>Besides, the leader is killed.</summary>
@@ -140,14 +140,17 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
         // The host's part is the same on all backends, so the further ones run its other kinds of work only in the hardest case.
         && (Backend <= Backend.Serve || Work == Work.Leader || HitsBackend || (Failure, Moment) is (Failure.Pause, Moment.Holding));
 
+    /// <summary>The slowest response that the manual permits.</summary>
+    public TimeSpan SlowResponse(TimeSpan lease) => lease / (Backend == Backend.MariaDb ? 8 : 3);
+
     /// <summary>The promise, in seconds.</summary>
     public double Bound(TimeSpan lease)
     {
         // Consul ends a session after twice its TTL, and then keeps the lock closed for its lock-delay.
         double takeover = (Backend == Backend.Consul ? Math.Max(2 * lease.TotalSeconds, 35) : lease.TotalSeconds) + 5;
 
-        // A successor needs up to six responses in a row: three for a new connection, and three to read, write and confirm.
-        if (IsSlow) return takeover + (6 * lease.TotalSeconds / 3);
+        // A successor's timeouts must grow first. It then reads, waits its turn, writes, confirms, and looks for a deposed leader.
+        if (IsSlow) return takeover + (3 * lease.TotalSeconds);
 
         // The backend's new leader restarts all leases. Its followers wait up to 10 s for the former one, or 2 s on etcd's API.
         return takeover + (!HitsServer ? 0 : Backend is Backend.ZooKeeper or Backend.Consul ? 10 : 2);

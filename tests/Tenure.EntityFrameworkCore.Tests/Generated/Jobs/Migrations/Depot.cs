@@ -68,6 +68,9 @@ internal sealed class Depot(Action<DbContextOptionsBuilder> configure, Deploymen
 
     private sealed class History(ICurrentDbContext current) : IMigrationsAssembly
     {
+        /// <summary>EF Core 11 has this member.</summary>
+        public void AddMigrations(Assembly assembly) => throw new NotSupportedException();
+
         public IReadOnlyDictionary<string, TypeInfo> Migrations { get; } = new Dictionary<string, TypeInfo>
         {
             [FirstMigration] = typeof(Create).GetTypeInfo(),
