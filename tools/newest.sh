@@ -4,8 +4,9 @@
 set -eu
 
 cd "$(dirname -- "$0")/.."
-[ $# -gt 0 ] || set -- EntityFrameworkCore Sql Postgres Redis
-export TENURE_NEWEST=true
+is_whole=
+[ $# -gt 0 ] || { is_whole=yes && set -- EntityFrameworkCore Sql Postgres Redis; }
+export TENURE_NEWEST=true TENURE_EF_CORE=10
 
 # ./test builds only if a source or its folder has changed. Neither this run nor the next may use the other's assemblies.
 touch tests
@@ -22,3 +23,9 @@ for name in "$@"; do
 done
 
 ./test all "$@"
+[ -n "$is_whole" ] || exit 0
+
+# EF Core 11 has no provider for MySQL, and needs Npgsql 11, which has no multiplexing and on which Wolverine fails.
+filter=$(printf '&DisplayName!~%s' Maria MySql Oracle autocommit Multiplexing Wolverine outbox_that_it_does_not_use)
+TENURE_EF_CORE=11 dotnet test tests/Tenure.EntityFrameworkCore.Tests --configuration Release -p:RunAnalyzers=false \
+    --settings tests/all.runsettings --filter "${filter#&}"

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
@@ -20,7 +21,9 @@ public abstract class Database : IAsyncLifetime
 
     protected string ConnectionString => _server!.ConnectionString;
 
-    public void Configure(DbContextOptionsBuilder options, bool retry = false) => UseProvider(TestContext.AllowMany(options), retry);
+    /// <remarks>EF Core 11 refuses to migrate a context without migrations, and some tests try that.</remarks>
+    public void Configure(DbContextOptionsBuilder options, bool retry = false) => UseProvider(
+        TestContext.AllowMany(options).ConfigureWarnings(warnings => warnings.Ignore(RelationalEventId.MigrationsNotFound)), retry);
 
     /// <summary>Returns a context that has no fence.</summary>
     public Shop Open()
