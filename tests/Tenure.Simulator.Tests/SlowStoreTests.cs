@@ -11,6 +11,7 @@ public sealed class SlowStoreTests
     [InlineData(4, 0.0)]
     [InlineData(10, 0.0)]
     [InlineData(30, 0.0)]
+    [InlineData(4, 0.5)]
     [InlineData(4, 0.7)]
     public void A_leader_keeps_its_lease(int leaseSeconds, double shareOfGrant)
     {
@@ -36,7 +37,7 @@ public sealed class SlowStoreTests
     private sealed class SlowLeader(RecordWorld world, TimeSpan lease, TimeSpan grant)
         : RecordProcess(world, "c1", new ProcessClock(new MonotonicTime(0)), pollMilliseconds: [1000])
     {
-        private bool _hasAskedForLease;
+        private bool _hasAskedForLease = true;
 
         public override void OnRequest(SimulatedObject record, ReadOnlyMemory<byte> content, bool isFaulty)
         {
@@ -51,6 +52,9 @@ public sealed class SlowStoreTests
 
         protected override async Task RunAsync()
         {
+            // The first campaign also probes the store, which takes so long that no grant is of any use.
+            if (grant > TimeSpan.Zero) await (await Election.CampaignAsync()).ResignAsync();
+            _hasAskedForLease = false;
             Leadership leadership = await Election.CampaignAsync();
             Publish(leadership);
             await Task.Delay(Timeout.InfiniteTimeSpan, Time, leadership.Lost)

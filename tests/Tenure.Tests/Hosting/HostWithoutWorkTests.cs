@@ -43,9 +43,16 @@ public sealed class HostWithoutWorkTests : Replicas
     {
         IHost a = await StartAsync("a", Work);
         await LeadsAsync(a);
+        int requests = 0;
+        Failure = (name, _) =>
+        {
+            if (name == "web") Interlocked.Increment(ref requests);
+            return null;
+        };
         IHost web = await StartAsync("web");
 
-        await Eventually.IsTrueAsync("it knows the leader", () => web.Get<ILeaderStatus>().Leader is not null);
+        await Eventually.IsTrueAsync(
+            "it has polled the leader often", () => web.Get<ILeaderStatus>().Leader is not null && Volatile.Read(ref requests) > 20);
 
         (await web.Get<ILeaderElection>().OpenRecord(ReserveRecord.Key).ReadAsync(default)).ShouldBeNull();
     }
