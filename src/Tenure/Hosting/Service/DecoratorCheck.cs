@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace Tenure;
 
@@ -23,8 +24,18 @@ internal sealed class DecoratorCheck(IServiceProvider host)
 
     private void Run()
     {
-        // The host has not created its services yet, so this call fills the queue.
-        WorkloadService[] known = [.. host.GetServices<IHostedService>().OfType<WorkloadService>()];
+        WorkloadService[] known;
+        try
+        {
+            // The host has not created its services yet, so this call fills the queue.
+            known = [.. host.GetServices<IHostedService>().OfType<WorkloadService>()];
+        }
+        catch (OptionsValidationException)
+        {
+            // The host meets the same error itself, and would otherwise report it twice.
+            return;
+        }
+
         foreach (WorkloadService hidden in _created.Except(known)) hidden.OnDecorated();
     }
 
