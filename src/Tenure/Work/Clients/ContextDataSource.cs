@@ -84,8 +84,9 @@ internal sealed class ContextDataSource : DbDataSource
         // A driver quotes the text that it cannot read, with its password.
         ArgumentException and not ArgumentNullException or FormatException or KeyNotFoundException or InvalidCastException =>
             $"its connection string or its options are not valid ({failure.GetType().DisplayName()})",
-        // The options of the election are evaluated lazily, and the context has requested them again.
-        InvalidOperationException when failure.Message.StartsWith("ValueFactory", StringComparison.Ordinal) =>
+        // The context has requested the election again, or its options, which are evaluated lazily.
+        InvalidOperationException when failure.Message.StartsWith("ValueFactory", StringComparison.Ordinal)
+            || failure.Message.Contains($"for the service of type '{typeof(ILeaderElection)}'", StringComparison.Ordinal) =>
             "it depends on the election itself; pass a connection's name or a data source instead",
         // NuGet only warns about a provider for an earlier EF Core, if at all.
         MissingMethodException or TypeLoadException when failure.Source is "Pomelo.EntityFrameworkCore.MySql" =>
