@@ -139,7 +139,7 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
     private static string OneLine(Exception exception) => (exception.InnerException switch
     {
         null => exception.Message,
-        // It only says that it has an inner exception.
+        // The framework reports the cause of a failed TLS handshake one level deeper.
         AuthenticationException { InnerException: { } cause } => $"{exception.Message}: {cause.Message}",
         { } inner => $"{exception.Message}: {inner.Message}",
     }).ReplaceLineEndings(" ");

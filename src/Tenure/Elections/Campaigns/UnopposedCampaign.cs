@@ -89,7 +89,7 @@ internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryF
         }
     }
 
-    /// <summary>A host without work does not oppose a campaign, and is asked to hand over.</summary>
+    /// <summary>Asks the reserves to hand over, and returns whether this leader may be one of them.</summary>
     private async Task<bool> IsReserveAsync(LeaderInfo leader, CancellationToken cancellationToken)
     {
         if (!election.MayHaveReserves) return false;
