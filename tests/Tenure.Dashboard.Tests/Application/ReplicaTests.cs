@@ -93,7 +93,8 @@ public sealed class ReplicaTests
         bool isDead = false;
         await using Replica first = await Replica.StartAsync(
             builder => Join(builder, "outbox", () => Volatile.Read(ref isDead) ? new IOException("a stand-in for a crash") : null));
-        await Eventually.IsTrueAsync("it has reported", () => _store.Writes > 0);
+        using LeaderElection reader = RecordElection.Create("outbox", _store.Open);
+        await Eventually.IsTrueAsync("it has reported", async token => await reader.OpenRecord(Key).ReadAsync(token) is not null);
         Volatile.Write(ref isDead, true);
 
         await using Replica second = await Replica.StartAsync(builder => Join(builder, "outbox"));

@@ -256,12 +256,12 @@ public sealed class ZooKeeperSharingTests(ZooKeeperElectionTests.SharedServer sh
         });
     }
 
-    /// <summary>Returns a candidate on the host's backend that does not poll the leader, so its connections can be counted.</summary>
+    /// <summary>Returns a candidate on the host's backend that reads nothing while it waits, so its connections can be counted.</summary>
     private LeaderElection Hosted(string name)
     {
         _host ??= _services.BuildServiceProvider();
         LeaderElection hosted = (LeaderElection)_host.GetRequiredKeyedService<ILeaderElection>(name);
-        return new LeaderElection(hosted.Context, hosted.Backend);
+        return new LeaderElection(hosted.Context, hosted.Backend) { MayHaveReserves = false };
     }
 
     private async Task<Leadership> LeadNeighbourAsync(TimeSpan lease)
