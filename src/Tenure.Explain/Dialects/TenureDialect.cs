@@ -30,6 +30,7 @@ internal static partial class TenureDialect
         Event(19, Campaigned, "Election '{election}': '{name}' is campaigning", "name=candidate"),
         Event(2, Resigned, "Election '{election}': resigning the leadership with token {token}"),
         Event(16, Resigned, "Election '{election}': a preferred candidate waits; handing over the leadership with token {token}"),
+        Event(285, Resigned, "Election '{election}': this host has no work, so it hands over the leadership with token {token} to "),
         Event(9, Resigned, "Election '{election}': the leader's work threw an exception; resigning the leadership with token {token}",
             states: Threw),
         Event(262, Resigned, "Election '{election}': a group has started under this name, so the work of token {token} stops"),

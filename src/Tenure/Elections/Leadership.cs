@@ -166,10 +166,14 @@ public sealed partial class Leadership : IAsyncDisposable
     internal void Forfeit() => Extend(MonotonicTime.Zero);
 
     /// <summary>
-    /// Notifies the work that a preferred candidate waits. Only the owner knows when the work has ended, and resigns then.
-    /// Until then the lease is renewed, up to the drain timeout.
+    /// Asks the work to end. Only the owner knows when it has ended, and resigns then. Until then the lease is renewed, up to the
+    /// drain timeout.
     /// </summary>
-    internal void HandOver() => _owner.HandOver();
+    internal void HandOver(EndCause? cause = null)
+    {
+        if (cause is not null) Cause = cause;
+        _owner.HandOver();
+    }
 
     /// <inheritdoc cref="ILeaderStatus.StepDownAsync"/>
     internal async Task StepDownAsync(ElectionContext context, CancellationToken cancellationToken)
@@ -178,7 +182,6 @@ public sealed partial class Leadership : IAsyncDisposable
         if (LossReason is null)
         {
             HasSteppedDown = true;
-            Cause = new EndCause("resigned") { LogEnd = log => log.Resigning(context.Name, Token.Number) };
             HandOver();
         }
 

@@ -22,4 +22,8 @@ internal static partial class LeaderLogMessages
         "Election '{Election}': this host only serves endpoints, and may lead in place of one with work, because it cannot use the record "
         + ReserveRecord.Key + ": {Trouble}")]
     public static partial void LeadsUnasked(this ILogger logger, string election, string trouble);
+
+    [LoggerMessage(285, LogLevel.Information,
+        "Election '{Election}': this host has no work, so it hands over the leadership with token {Token} to another candidate")]
+    public static partial void ReserveHandsOver(this ILogger logger, string election, long token);
 }

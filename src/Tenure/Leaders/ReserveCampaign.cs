@@ -162,7 +162,7 @@ internal sealed class ReserveCampaign
             leadership = await _election.CampaignWithoutRequestAsync(either.Token);
             _record.LastToken = leadership.Token;
             leadership.WhenLost(End);
-            over.Token.UnsafeRegister(_ => leadership.HandOver(), state: null);
+            over.Token.UnsafeRegister(_ => HandOver(leadership), state: null);
             return leadership;
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
@@ -180,6 +180,9 @@ internal sealed class ReserveCampaign
             _ = _runtime.CancelAsync(over);
         }
     }
+
+    private void HandOver(Leadership leadership) =>
+        leadership.HandOver(new EndCause("resigned") { LogEnd = log => log.ReserveHandsOver(_election.Name, leadership.Token.Number) });
 
     /// <summary>Cancels <paramref name="over"/> when another kind of candidate waits, or could not say so.</summary>
     private async Task WatchAsync(CancellationTokenSource over, CancellationToken ownCampaign)

@@ -27,6 +27,7 @@ public sealed class HostWithoutWorkTests : Replicas
         await LeadsAsync(web);
         IHost a = await StartAsync("a", Work);
         await LeadsAsync(a);
+        await Log.WaitForAsync(nameof(LeaderLogMessages.ReserveHandsOver), "this host has no work");
         IHost b = await StartAsync("b", Work);
         await b.BecomesAsync(HealthStatus.Healthy, "stands by");
 

@@ -130,7 +130,7 @@ internal sealed class PreferenceElection(
     private void HandOver(Leadership leadership, long request)
     {
         Volatile.Write(ref _granted, request);
-        leadership.HandOver();
+        leadership.HandOver(new EndCause("resigned") { LogEnd = log => log.HandingOver(context.Name, leadership.Token.Number) });
     }
 
     /// <summary>

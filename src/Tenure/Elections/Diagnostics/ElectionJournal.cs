@@ -135,9 +135,8 @@ internal sealed class ElectionJournal(ElectionContext context)
     public void LeadershipEnded(long token, LossReason reason, EndCause? cause)
     {
         Monitor?.OnOwnChange(hasEnded: true);
-        if (reason == LossReason.Resigned) _log.Resigning(Name, token);
-        else if (cause?.LogEnd is not null) cause.LogEnd(_log);
-        else if (reason == LossReason.HandedOver) _log.HandingOver(Name, token);
+        if (reason != LossReason.Resigned && cause?.LogEnd is not null) cause.LogEnd(_log);
+        else if (reason.IsGivenBack()) _log.Resigning(Name, token);
         else _log.Lost(Name, token, reason);
         if (reason == LossReason.DeadlinePassed) Starvation.Check();
         Instruments.Leaderships.Add(-1, Tags);

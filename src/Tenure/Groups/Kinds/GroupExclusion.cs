@@ -165,7 +165,6 @@ internal sealed class GroupExclusion(LeaderElection election)
             seen = (change.IsCompletedSuccessfully ? await ReadAsync(retryFor: TimeSpan.Zero, lost) : null) ?? None;
         }
 
-        leadership.Cause = new(ElectionProblem.OtherKind) { LogEnd = log => log.YieldsToGroup(election.Name, leadership.Token.Number) };
-        leadership.HandOver();
+        leadership.HandOver(new(ElectionProblem.OtherKind) { LogEnd = log => log.YieldsToGroup(election.Name, leadership.Token.Number) });
     }
 }

@@ -213,8 +213,7 @@ internal sealed class ScheduleRunner
             if (await _election.Clock.CheckAsync(stop) is not { } objection) return true;
             stop.ThrowIfCancellationRequested();
             if (!_election.Clock.IsWrong) _election.Health.WorkFailed(objection, ran: ClockCheck.ProbeTimeout);
-            leadership.Cause = new EndCause("work_failed") { LogEnd = log => log.ClockUnusable(_election.Name, objection) };
-            leadership.HandOver();
+            leadership.HandOver(new EndCause("work_failed") { LogEnd = log => log.ClockUnusable(_election.Name, objection) });
             await _election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
