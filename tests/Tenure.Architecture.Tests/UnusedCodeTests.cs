@@ -13,7 +13,7 @@ public sealed partial class UnusedCodeTests
     /// <summary>Methods that the framework calls through its interfaces, and fields that only a JSON text has.</summary>
     private static readonly string[] UsedByOthers =
     [
-        "StartingAsync", "StartedAsync", "StoppingAsync", "StoppedAsync", "CheckHealthAsync", // Hosting
+        "StartingAsync", "StartedAsync", "StoppingAsync", "StoppedAsync", "CheckHealthAsync", "ValidateAsync", // Hosting
         // Kestrel
         "CreateContext", "ProcessRequestAsync", "DisposeContext", "BindAsync", "ApplicationProtocol", "GetClientCertificateAsync",
         "GetCredential", "IsBypassed", // IWebProxy

@@ -6,15 +6,19 @@ using Microsoft.Extensions.Options;
 namespace Tenure;
 
 /// <summary>
-/// Finds each <see cref="WorkloadService"/> that the host knows only through a decorator. It runs as a validation of options,
-/// which the host makes before it starts any service, and which no decorator hides.
+/// Finds each <see cref="WorkloadService"/> that the host knows only through a decorator. It is a startup validator, which the host
+/// calls before it starts any service, and which no decorator hides.
 /// </summary>
-internal sealed class DecoratorCheck(IServiceProvider host)
+internal sealed class DecoratorCheck(IServiceProvider host) : IAsyncStartupValidator
 {
     private readonly ConcurrentQueue<WorkloadService> _created = [];
 
+    /// <summary>
+    /// Call it after a <c>ValidateOnStart</c>, so that all options are validated first. The check creates the hosted services, which
+    /// cannot read options with an asynchronous validator before that.
+    /// </summary>
     public static void AddTo(IServiceCollection services) => services.AddSingleton<DecoratorCheck>()
-        .AddOptions<Trigger>().Configure<DecoratorCheck>((_, check) => check.Run()).ValidateOnStart();
+        .AddSingleton<IAsyncStartupValidator>(provider => provider.GetRequiredService<DecoratorCheck>());
 
     public WorkloadService Watch(WorkloadService service)
     {
@@ -22,7 +26,7 @@ internal sealed class DecoratorCheck(IServiceProvider host)
         return service;
     }
 
-    private void Run()
+    public Task ValidateAsync(CancellationToken cancellationToken)
     {
         WorkloadService[] known;
         try
@@ -30,14 +34,13 @@ internal sealed class DecoratorCheck(IServiceProvider host)
             // The host has not created its services yet, so this call fills the queue.
             known = [.. host.GetServices<IHostedService>().OfType<WorkloadService>()];
         }
-        catch (OptionsValidationException)
+        catch (Exception exception) when (exception.GetBaseException() is OptionsValidationException)
         {
             // The host meets the same error itself, and would otherwise report it twice.
-            return;
+            return Task.CompletedTask;
         }
 
         foreach (WorkloadService hidden in _created.Except(known)) hidden.OnDecorated();
+        return Task.CompletedTask;
     }
-
-    private sealed class Trigger;
 }
