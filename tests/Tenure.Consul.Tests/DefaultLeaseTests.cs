@@ -36,7 +36,7 @@ public sealed class DefaultLeaseTests(SharedConsul shared) : ElectionTestBase, I
         await using Leadership leadership = await CampaignAsync(candidate);
 
         candidate.Options.LeaseDuration.TotalSeconds.ShouldBe(lease);
-        candidate.Options.RenewEvery.ShouldBe(TimeSpan.FromSeconds(givenLease ?? 10) / 3);
+        candidate.Options.RenewEvery.ShouldBe(TimeSpan.FromSeconds(10) / 3);
         candidate.MaxTakeover.TotalSeconds.ShouldBe((2 * ttl) + delay + 1);
         await ShouldHaveSessionAsync(server, ttl, delay);
     }

@@ -42,8 +42,8 @@ public sealed class LeaderElectionOptions : IOptionTable
     }
 
     /// <summary>
-    /// How often the leader renews its lease; by default three times in each <see cref="LeaseDuration"/> that you set, and
-    /// otherwise in ten seconds.
+    /// How often the leader renews its lease; by default three times in each <see cref="LeaseDuration"/>, and on Consul at least
+    /// three times in ten seconds.
     /// </summary>
     public TimeSpan? RenewInterval { get; set; }
 
@@ -117,8 +117,9 @@ public sealed class LeaderElectionOptions : IOptionTable
     /// <inheritdoc cref="IServiceOptions.DefaultLease"/>
     internal TimeSpan? DefaultLease { get; set; }
 
-    /// <summary>A backend's longer default must outlast an outage, so fewer renewals must not use it up.</summary>
-    internal TimeSpan RenewEvery => RenewInterval ?? (_leaseDuration ?? LeaseTerms.DefaultDuration) / 3;
+    /// <summary>A backend with a default of its own needs the lease to outlast an outage, so fewer renewals must not use it up.</summary>
+    internal TimeSpan RenewEvery =>
+        RenewInterval ?? (DefaultLease is null ? LeaseDuration : LeaseDuration.AtMost(LeaseTerms.DefaultDuration)) / 3;
 
     internal LeaseTerms Terms => new(LeaseDuration, RenewEvery, (int)Math.Clamp(ClockDrift * 1e6, -1, 1e6), DrainTimeout);
 
