@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -74,6 +75,27 @@ public sealed class HostWithoutWorkTests : Replicas
 
         await own.ShouldNotBeNull().DisposeAsync();
         await LeadsAsync(a);
+    }
+
+    /// <summary>Consul also shows no leader while nobody can win, during its lock-delay.</summary>
+    [Fact]
+    public async Task It_stays_out_while_a_campaign_of_its_host_waits_for_a_vacant_election()
+    {
+        IsReadOnly = key => !key.Contains(ReserveRecord.Key, StringComparison.Ordinal);
+        LeaderElection election = (await StartAsync("a")).Services.Election("work");
+        election.Monitor.StartObserving();
+        await Eventually.IsTrueAsync("the reserve campaigns", () => election.Reserves.IsReserve);
+        Task<Leadership> own = election.CampaignWithoutRequestAsync(default).AsTask();
+        election.Reserves.StopOwnReserve();
+        await Eventually.IsTrueAsync("the reserve has left", () => !election.Reserves.IsReserve);
+
+        Stopwatch vacancy = Stopwatch.StartNew();
+        await Eventually.IsTrueAsync(
+            "it would have returned", () => election.Reserves.IsReserve || vacancy.Elapsed > Succession.MaxVacancy(election) * 2);
+
+        election.Reserves.IsReserve.ShouldBeFalse();
+        IsReadOnly = _ => false;
+        await (await own.WaitAsync(Eventually.Deadline)).DisposeAsync();
     }
 
     [Fact]

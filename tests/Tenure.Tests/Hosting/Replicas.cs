@@ -17,6 +17,9 @@ public abstract class Replicas : IAsyncLifetime
     /// <summary>Gets a host's name and a record's, and returns the error of its requests, if any.</summary>
     protected Func<string, string, Exception?> Failure { get; set; } = (_, _) => null;
 
+    /// <summary>Gets a record's name, and returns whether its writes fail while its reads succeed.</summary>
+    protected Func<string, bool> IsReadOnly { get; set; } = _ => false;
+
     protected TimeSpan Lease { get; set; } = Eventually.Deadline;
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -24,6 +27,7 @@ public abstract class Replicas : IAsyncLifetime
     public async Task DisposeAsync()
     {
         Failure = (_, _) => null;
+        IsReadOnly = _ => false;
         await Task.WhenAll(_hosts.Select(host => host.StopAsync()));
         _hosts.ForEach(host => host.Dispose());
         Log.Dispose();
@@ -41,7 +45,7 @@ public abstract class Replicas : IAsyncLifetime
             election.Configure(options =>
                 (options.CandidateId, options.LeaseDuration, options.RenewInterval) = (name, Lease, TimeSpan.FromMilliseconds(200)));
             election.UseRecords(
-                (_, key) => new StandIn(_records.GetOrAdd(key, _ => new InMemoryRecord(key)), () => Failure(name, key)),
+                (_, key) => new StandIn(_records.GetOrAdd(key, _ => new(key)), () => Failure(name, key), () => IsReadOnly(key)),
                 records => records.PollInterval = TimeSpan.FromMilliseconds(100));
             add?.Invoke(election);
         });
@@ -49,7 +53,7 @@ public abstract class Replicas : IAsyncLifetime
         return host;
     }
 
-    private sealed class StandIn(InMemoryRecord record, Func<Exception?> failure) : IVersionedObject
+    private sealed class StandIn(InMemoryRecord record, Func<Exception?> failure, Func<bool> isReadOnly) : IVersionedObject
     {
         public string Name => record.Name;
 
@@ -58,7 +62,7 @@ public abstract class Replicas : IAsyncLifetime
         public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) => Reached.ReadAsync(cancellationToken);
 
         public Task<string?> TryWriteAsync(ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken) =>
-            Reached.TryWriteAsync(content, expected, cancellationToken);
+            isReadOnly() ? throw new IOException("read only") : Reached.TryWriteAsync(content, expected, cancellationToken);
 
         public bool IsTransient(Exception exception) => exception is not UnauthorizedAccessException;
     }
