@@ -19,6 +19,8 @@ internal sealed record KeySnapshot(ulong Index, KeyEntry? Entry) : ILeaseSnapsho
 
     public bool IsFree => Session is null;
 
+    public bool WasHeld => Entry is not null;
+
     /// <summary>The key does not say when its session expires. Consul reports that as a change.</summary>
     public TimeSpan Remaining => IsFree ? TimeSpan.Zero : TimeSpan.MaxValue;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Tenure.Contract;
+using Tenure.Leases;
 
 namespace Tenure.Consul.Tests;
 
@@ -45,6 +46,19 @@ public sealed class LockTests(SharedConsul shared) : ElectionTestBase, IClassFix
         (await FieldAsync("Session")).ShouldNotBeEmpty();
         (await next.StandAsync(CancellationToken.None)).ShouldNotBeNull()
             .ShouldBeGreaterThan((await late.StandAsync(CancellationToken.None))!.Value);
+    }
+
+    /// <summary>Otherwise a host without work would take an election in its lock-delay for a new one, and beat the standbys.</summary>
+    [SkippableFact]
+    public async Task A_free_key_shows_that_the_election_has_had_a_leader()
+    {
+        IElectionBackend backend = await BackendAsync();
+        (await LeaseReading.ReadAsync(backend, default)).WasHeld.ShouldBeFalse();
+        await backend.OpenSession().TryAcquireLeaseAsync(default);
+
+        await DestroySessionAsync();
+
+        (await LeaseReading.ReadAsync(backend, default)).ShouldBe(new(Holder: null, TimeSpan.Zero) { WasHeld = true });
     }
 
     [SkippableFact]

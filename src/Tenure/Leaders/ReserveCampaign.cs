@@ -1,3 +1,4 @@
+using Tenure.Leases;
 using Tenure.Records;
 
 namespace Tenure;
@@ -17,7 +18,7 @@ internal sealed class ReserveCampaign
     /// <summary>Is cancelled if the application has campaigned since this host last saw that nobody wants to lead.</summary>
     private CancellationToken _ownCampaign;
 
-    private bool _hasHadTurn;
+    private bool _mayBeNew = true;
     private bool _hasWarned;
 
     /// <param name="election">The host's candidate.</param>
@@ -36,7 +37,7 @@ internal sealed class ReserveCampaign
         while (true)
         {
             await WaitForTurnAsync(stopping);
-            _hasHadTurn = true;
+            _mayBeNew = false;
             if (await TryWinAsync(stopping) is { } leadership) return leadership;
 
             // The record may still be open, if only its watch has failed.
@@ -72,7 +73,8 @@ internal sealed class ReserveCampaign
     private async Task OpenAsync(CancellationToken stopping)
     {
         // Another reserve opens the record before it wins, so this read must come first.
-        for (bool isNew = !_hasHadTurn && await IsNewElectionAsync(stopping); ; isNew = false)
+        _mayBeNew = _mayBeNew && await IsNewElectionAsync(stopping);
+        for (bool isNew = _mayBeNew; ; isNew = false)
         {
             Versioned<string?> seen = await _record.Document.ReadAsync(stopping);
             bool isFree = !_ownCampaign.IsCancellationRequested;
@@ -111,7 +113,7 @@ internal sealed class ReserveCampaign
     private async Task<bool> IsNewElectionAsync(CancellationToken stopping) =>
         _election.Backend.Capabilities.ReadLastTokenAsync is { } readLastToken
             ? await readLastToken(stopping) == 0
-            : await _election.GetLeaderAsync(stopping) is null;
+            : await LeaseReading.ReadAsync(_election.Backend, stopping) is { Holder: null, WasHeld: false };
 
     /// <summary>Returns true if nobody has led for so long that no candidate waits, and false at the next change of the leader.</summary>
     private async Task<bool> StaysVacantAsync(CancellationToken stopping)

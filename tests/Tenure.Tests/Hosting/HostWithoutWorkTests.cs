@@ -77,6 +77,44 @@ public sealed class HostWithoutWorkTests : Replicas
         await LeadsAsync(a);
     }
 
+    /// <summary>Pauses that kept doubling would not allow so many reads in time.</summary>
+    [Fact]
+    public async Task A_host_with_work_keeps_asking_it_to_hand_over_while_it_is_cut_off()
+    {
+        int reads = 0;
+        Failure = (_, key) =>
+        {
+            if (key.Contains(ReserveRecord.Key, StringComparison.Ordinal)) Interlocked.Increment(ref reads);
+            return new IOException("unreachable");
+        };
+
+        await StartAsync("a", Work);
+
+        await Eventually.IsTrueAsync("it has asked often", () => Volatile.Read(ref reads) > 15);
+    }
+
+    /// <summary>Pauses that kept doubling would not allow so many reads in time.</summary>
+    [Fact]
+    public async Task A_waiting_campaign_asks_each_new_leader_to_hand_over()
+    {
+        int reads = 0;
+        Failure = (name, key) =>
+        {
+            if (name == "waiting" && key.Contains(ReserveRecord.Key, StringComparison.Ordinal)) Interlocked.Increment(ref reads);
+            return null;
+        };
+        IHost[] leaders = [await StartAsync("a", Work), await StartAsync("b", Work)];
+        LeaderElection waiting = (await StartAsync("waiting", election => election.ObserveOnly())).Services.Election("work");
+
+        using IDisposable request = waiting.Reserves.KeepClosed();
+
+        await Eventually.IsTrueAsync("it has asked often", async token =>
+        {
+            foreach (IHost host in leaders) await host.Get<ILeaderStatus>().StepDownAsync(token);
+            return Volatile.Read(ref reads) > 15;
+        });
+    }
+
     /// <summary>Consul also shows no leader while nobody can win, during its lock-delay.</summary>
     [Fact]
     public async Task It_stays_out_while_a_campaign_of_its_host_waits_for_a_vacant_election()

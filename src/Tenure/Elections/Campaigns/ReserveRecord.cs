@@ -19,9 +19,6 @@ internal sealed partial class ReserveRecord(LeaderElection election)
     private const string Closing = "closing";
     private const string Closed = "closed";
 
-    /// <summary>A campaign without a rival has won by then, and needs no read.</summary>
-    private static readonly TimeSpan FirstRead = TimeSpan.FromSeconds(1);
-
     private readonly ElectionRuntime _runtime = election.Runtime;
     private readonly Pulse _ownCampaign = new(election.Runtime);
     private bool _hasCampaigned;
@@ -48,28 +45,14 @@ internal sealed partial class ReserveRecord(LeaderElection election)
         _ownCampaign.Raise();
     }
 
-    /// <summary>Keeps the record closed until the result is disposed of. The reads get rarer, down to one in each lease.</summary>
+    /// <summary>Keeps the record closed until the result is disposed of.</summary>
     public IDisposable KeepClosed()
     {
         // A host that wins at once must still keep the reserves from following it.
         bool isUrgent = IsReserve || (election.Journal.IsHosted && !election.Context.IsShortLived);
         StopOwnReserve();
         if (isUrgent) StartClosing();
-
-        // The losers of a burst of jobs would all read in vain.
-        TimeSpan lease = election.Options.LeaseDuration;
-        TimeSpan pause = election.Context.IsShortLived ? election.Options.Terms.RenewEvery : FirstRead.AtMost(lease);
-        ITimer? timer = null;
-        timer = _runtime.Time.CreateTimer(_ => Close(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        timer.Change(pause, Timeout.InfiniteTimeSpan);
-        return timer;
-
-        void Close()
-        {
-            StartClosing();
-            pause = (pause * 2).AtMost(lease);
-            timer!.Change(election.Backend.Capabilities.UntilPoll(pause, _runtime.Clock), Timeout.InfiniteTimeSpan);
-        }
+        return new ReserveRequest(election);
     }
 
     /// <summary>Tells all others that a candidate which is no reserve waits or leads.</summary>

@@ -89,6 +89,9 @@ internal interface ILeaseSnapshot
 
     /// <summary>The holder's id from <see cref="Takeover.LeaseIds"/>; null unless each take replaces it.</summary>
     Guid? LeaseId => null;
+
+    /// <summary>Whether it shows that somebody has led, although it cannot show that leader's token.</summary>
+    bool WasHeld => false;
 }
 
 /// <summary>Waits for changes of the lease on behalf of one caller.</summary>

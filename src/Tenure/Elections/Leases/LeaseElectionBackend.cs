@@ -99,7 +99,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
     {
         T snapshot = await store.ReadAsync(cancellationToken);
         TimeSpan? remaining = snapshot.Remaining == TimeSpan.MaxValue ? null : snapshot.Remaining;
-        return new LeaseReading(LeaderIn(snapshot), remaining, snapshot.Version) { LeaseId = snapshot.LeaseId };
+        return new LeaseReading(LeaderIn(snapshot), remaining, snapshot.Version) { LeaseId = snapshot.LeaseId, WasHeld = snapshot.WasHeld };
     }
 
     private bool IsAbandoned(T snapshot) => DebugLease.IsAbandoned(snapshot.Leader?.CandidateId, snapshot.Remaining, context.Options);

@@ -9,6 +9,9 @@ internal sealed record LeaseReading(LeaderInfo? Holder, TimeSpan? Remaining = nu
     /// <inheritdoc cref="ILeaseSnapshot.LeaseId"/>
     public Guid? LeaseId { get; init; }
 
+    /// <inheritdoc cref="ILeaseSnapshot.WasHeld"/>
+    public bool WasHeld { get; init; }
+
     public static async Task<LeaseReading> ReadAsync(IElectionBackend backend, CancellationToken cancellationToken) =>
         backend.Capabilities.ReadLeaseAsync is { } read
             ? await read(cancellationToken)
