@@ -31,6 +31,19 @@ public sealed class HostHealthTests
     }
 
     [Fact]
+    public async Task A_leader_whose_renewals_get_no_response_is_degraded_when_its_lease_ends()
+    {
+        using IHost host = await StartAsync(election => election.RunWhileLeader(TestHost.IdleAsync));
+        await host.BecomesAsync(HealthStatus.Healthy, "leads with token 1");
+
+        (_backend.Unanswered, _backend.IsTaken) = ([], true);
+        await Eventually.IsTrueAsync("its lease has ended", () => Step() && !host.Get<ILeaderStatus>().IsLeader);
+        await host.BecomesAsync(HealthStatus.Degraded, "no renewal was confirmed");
+
+        await Eventually.IsTrueAsync("a poll has ended that", () => Step() && host.Services.Election("work").Health.ServiceError is null);
+    }
+
+    [Fact]
     public async Task A_standby_is_degraded_if_nobody_leads_for_a_lease()
     {
         _backend.IsTaken = true;

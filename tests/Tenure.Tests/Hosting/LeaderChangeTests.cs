@@ -45,6 +45,22 @@ public sealed class LeaderChangeTests : Replicas
         await UntilAsync(states, state => state.Leader?.CandidateId == "a");
     }
 
+    [Fact]
+    public async Task A_host_that_starts_in_an_outage_learns_that_it_knows_no_leader()
+    {
+        Lease = TimeSpan.FromSeconds(1);
+        Failure = (_, _) => new IOException("unreachable");
+        ILeaderElection election = (await StartAsync("a", Work)).Get<ILeaderElection>();
+
+        await using IAsyncEnumerator<LeaderInfo?> early = election.ObserveAsync().GetAsyncEnumerator();
+        (await NextAsync(early)).ShouldBeNull();
+        await using IAsyncEnumerator<LeaderInfo?> late = election.ObserveAsync().GetAsyncEnumerator();
+        (await NextAsync(late)).ShouldBeNull();
+
+        Failure = (_, _) => null;
+        await UntilAsync(late, leader => leader?.CandidateId == "a");
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -138,7 +138,7 @@ internal sealed class ElectionJournal(ElectionContext context)
         if (reason != LossReason.Resigned && cause?.LogEnd is not null) cause.LogEnd(_log);
         else if (reason.IsGivenBack()) _log.Resigning(Name, token);
         else _log.Lost(Name, token, reason);
-        if (reason == LossReason.DeadlinePassed) Starvation.Check();
+        if (reason == LossReason.DeadlinePassed) DeadlinePassed();
         Instruments.Leaderships.Add(-1, Tags);
         string tag = reason == LossReason.Resigned && cause is not null ? cause.Reason : TagOf(reason);
         Instruments.Losses.Add(1, [.. Tags, new(TenureDiagnostics.ReasonTag, tag)]);
@@ -183,6 +183,13 @@ internal sealed class ElectionJournal(ElectionContext context)
     public void LostCallbackThrew(long token, Exception callback) => _log.LostCallbackThrew(Name, token, callback);
 
     public void ReleaseFailed(Exception exception) => context.Failures.For(exception).ReleaseFailed(Name, exception.Message);
+
+    /// <summary>On a backend that has become slow, a renewal's timeout can outlast the lease, so no request may have failed yet.</summary>
+    private void DeadlinePassed()
+    {
+        Starvation.Check();
+        if (Health.ServiceError is null) Health.RequestFailed("no renewal was confirmed before the lease ended", isFatal: false);
+    }
 
     private static string TagOf(LossReason reason) => reason switch
     {

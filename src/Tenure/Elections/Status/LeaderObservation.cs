@@ -18,6 +18,13 @@ internal static class LeaderObservation
         while (true)
         {
             using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, monitor.NextDoubt);
+            if (isFirst && monitor.IsCutOff)
+            {
+                yield return null;
+                CallerContext.Leave();
+                isFirst = false;
+            }
+
             await using IAsyncEnumerator<LeaderInfo?> reports = backend.ObserveAsync(over.Token).GetAsyncEnumerator(over.Token);
             for (bool isDoubted = false; !isDoubted;)
             {
