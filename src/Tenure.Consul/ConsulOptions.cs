@@ -186,7 +186,8 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
     /// <summary>The message does not repeat the token, because it is a secret.</summary>
     private static string? TokenProblem(string? token)
     {
-        bool isValid = token is null || (token.Length > 0 && token.All(letter => letter is > ' ' and <= '~'));
+        if (token is "") return "the token is empty; leave it out if Consul needs none";
+        bool isValid = token is null || token.All(letter => letter is > ' ' and <= '~');
         return isValid ? null : "the token must consist of visible ASCII characters";
     }
 }

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Tenure.InMemory;
 
 namespace Tenure.Tests.Hosting;
 
@@ -31,6 +33,27 @@ public sealed class StartupGateTests
         Exception? thrown = await Record.ExceptionAsync(() => _builder.Build().RunAsync().WaitAsync(Eventually.Deadline));
 
         thrown.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_host_that_waits_for_a_missing_fence_says_at_once_how_to_create_it()
+    {
+        using LineLog log = new();
+        InMemoryRecord record = new("price");
+        _builder.Logging.AddProvider(log);
+        _builder.Services.AddHostedService<Loop>().AddLeaderElection("prices").UseInMemory().WithFence(_ => new FencedObject(record));
+        using IHost host = _builder.Build();
+
+        Task start = host.StartAsync();
+
+        (await log.WaitForAsync("FenceAwaited")).ShouldContain("FencedObject.ProvisionAsync");
+        await FencedObject.ProvisionAsync(record, "prices");
+        await start.WaitAsync(Eventually.Deadline);
+    }
+
+    private sealed class Loop : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.Delay(Timeout.InfiniteTimeSpan, stoppingToken);
     }
 
     private sealed class StoppingFence(IHostApplicationLifetime lifetime) : IFence

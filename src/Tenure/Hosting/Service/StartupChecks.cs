@@ -90,7 +90,7 @@ internal static class StartupChecks
             catch (UnfitFenceException exception) when (
                 exception.Problem == FenceProblem.NotProvisioned && running is not [] && Stopwatch.GetElapsedTime(began) < MigrationTimeout)
             {
-                if (isFirst) hosted.Logger.FenceAwaited(election, MigrationTimeout, string.Join(" or ", running));
+                if (isFirst) hosted.Logger.FenceAwaited(election, MigrationTimeout, string.Join(" or ", running), exception.Message);
                 hosted.Services.GetRequiredService<StartupGate>().Delay();
                 await Task.Delay(MigrationPollInterval, cancellationToken);
             }

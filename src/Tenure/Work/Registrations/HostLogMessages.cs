@@ -31,8 +31,9 @@ internal static partial class HostLogMessages
 
     [LoggerMessage(541, LogLevel.Warning,
         "Election '{Election}': its fence or a guard is missing; waiting up to {Limit} in case {Services} creates it. "
-        + "Register a migration with RunAtStartup, so that requests and work wait for it")]
-    public static partial void FenceAwaited(this ILogger logger, string election, TimeSpan limit, string services);
+        + "If that is a migration, register it with RunAtStartup, so that requests and work wait for it. Otherwise the start will fail "
+        + "with: {Trouble}")]
+    public static partial void FenceAwaited(this ILogger logger, string election, TimeSpan limit, string services, string trouble);
 
     [LoggerMessage(569, LogLevel.Warning,
         "The host's start waits, because {Context} cannot be created without its database ({Reason}). "
