@@ -84,8 +84,10 @@ public sealed class HostWithoutWorkTests : Replicas
         int reads = 0;
         Failure = (_, key) =>
         {
-            if (key.Contains(ReserveRecord.Key, StringComparison.Ordinal)) Interlocked.Increment(ref reads);
-            return new IOException("unreachable");
+            if (!key.Contains(ReserveRecord.Key, StringComparison.Ordinal)) return new IOException("unreachable");
+            Interlocked.Increment(ref reads);
+            // A transient error would be retried, and count several times.
+            return new UnauthorizedAccessException("unreachable");
         };
 
         await StartAsync("a", Work);
