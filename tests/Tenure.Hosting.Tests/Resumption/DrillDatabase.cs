@@ -24,10 +24,12 @@ internal sealed class DrillDatabase(bool isPostgres, int port, string name) : IA
     private string Now => isPostgres ? "extract(epoch FROM clock_timestamp())::float8" : "CAST(unix_timestamp(sysdate(6)) AS double)";
 
     /// <summary>The user is no administrator, and may end only its own sessions.</summary>
-    public static DbDataSource Open(bool isPostgres, int port, string name, int poolSize) => isPostgres
+    public static DbDataSource Open(bool isPostgres, int port, string name, int poolSize, bool isPausedLong = false) => isPostgres
         ? NpgsqlDataSource.Create($"Host=127.0.0.1;Port={port};Database={name};Username=app;Maximum Pool Size={poolSize}")
         : new MySqlDataSource(
-            $"Server=127.0.0.1;Port={port};Database={name};User ID=app;Password=app;SSL Mode=None;Maximum Pool Size={poolSize}");
+            $"Server=127.0.0.1;Port={port};Database={name};User ID=app;Password=app;SSL Mode=None;Maximum Pool Size={poolSize}"
+            // After a pause that outlasts the command timeout, the driver's timer would crash the process.
+            + (isPausedLong ? ";Cancellation Timeout=-1" : ""));
 
     public async Task CreateTablesAsync(TenureTables tables)
     {
