@@ -171,7 +171,8 @@ public sealed partial class Leadership : IAsyncDisposable
     /// </summary>
     internal void HandOver(EndCause? cause = null)
     {
-        if (cause is not null) Cause = cause;
+        // A request that follows a loss must not replace the log's line about that loss.
+        if (cause is not null && LossReason is null) Cause = cause;
         _owner.HandOver();
     }
 

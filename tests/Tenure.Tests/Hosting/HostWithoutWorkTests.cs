@@ -138,6 +138,22 @@ public sealed class HostWithoutWorkTests : Replicas
         await (await own.WaitAsync(Eventually.Deadline)).DisposeAsync();
     }
 
+    /// <summary>The loss also ends its watch of the record, which asks for a handover on another thread.</summary>
+    [Fact]
+    public async Task Its_loss_does_not_count_as_a_handover()
+    {
+        Lease = TimeSpan.FromSeconds(2);
+        IHost a = await StartAsync("a");
+        await LeadsAsync(a);
+        Failure = (_, _) => new IOException("unreachable");
+        Leadership leadership = a.Services.Election("work").Health.LastLeadership!;
+        await Eventually.IsTrueAsync("it is lost", () => leadership.LossReason is not null);
+
+        leadership.HandOver(new EndCause("resigned"));
+
+        leadership.Cause.ShouldBeNull();
+    }
+
     [Fact]
     public async Task Only_one_of_several_tries_follows_it()
     {
