@@ -139,6 +139,7 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
     private static string OneLine(Exception exception) => (exception.InnerException switch
     {
         null => exception.Message,
+        { } inner when exception.Message.Contains(inner.Message.TrimEnd('.'), StringComparison.Ordinal) => exception.Message,
         // The framework reports the cause of a failed TLS handshake one level deeper.
         AuthenticationException { InnerException: { } cause } => $"{exception.Message}: {cause.Message}",
         { } inner => $"{exception.Message}: {inner.Message}",

@@ -22,7 +22,8 @@ public sealed partial class UnusedCodeTests
         "PostgresDefaultBackend", // The library finds it by a string
         "AcquireTime", "RenewTime", "Uid", // Kubernetes
         "Behavior", "NodeChecks", "Verb", // Consul
-        "DataBytes", "ElectionsSince", "Gap", "History", "ProblemCount", "RefusedSince", "TenureVersion", // The page of the dashboard
+        "DataBytes", "ElectionsSince", "Gap", "History", "LastStart", "ProblemCount", "RefusedSince", // The page of the dashboard
+        "FailedJobs", // The previous release
     ];
 
     [Fact]

@@ -10,6 +10,7 @@ namespace Tenure.AspNetCore;
 internal sealed record ActionRequest(
     string? Name,
     string? Set,
+    string? Expected,
     string? Tick,
     string? NewName,
     string? Member,

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Serialization;
 using Tenure.Dashboard;
 using Tenure.Replicas;
 
@@ -6,19 +8,45 @@ namespace Tenure.AspNetCore;
 /// <summary>Reads the reports of all replicas, and requests new ones while somebody has the page open.</summary>
 internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache, bool isDevelopment)
 {
+    /// <summary>The last that each replica has declared. Neither an outage nor an earlier version's write may hide its works.</summary>
+    private readonly ConcurrentDictionary<(string Application, Guid Replica), ReportedApplication> _declared = [];
+
     public async Task<ReplicaPage> ReadAsync()
     {
         // Most replicas are in the first list.
-        Reading<ReplicaEntry[]>[] lists = await Task.WhenAll(self.ListOwners.Select((owner, index) =>
-            cache.GetAsync(owner, index == 0 ? ReadCache.Live : ReadCache.Recent, timeout => ReadListAsync(owner, timeout))));
+        HostedElection[] owners = [.. self.ListOwners];
+        Reading<ReplicaEntry[]>[] lists = await Task.WhenAll(owners.Select((owner, index) => cache.GetAsync(
+            owner,
+            index == 0 || owner.Registration.IsApplication ? ReadCache.Live : ReadCache.Recent,
+            timeout => ReadListAsync(owner, timeout))));
+        foreach ((HostedElection owner, var list) in owners.Zip(lists).Where(each => each.Second.Value is not null))
+            Remember(owner.Name, list.Value!);
         DateTimeOffset now = cache.Now;
         ReplicaEntry[] entries = [.. lists.SelectMany(list => list.Value ?? [])
             .OrderByDescending(entry => entry.AliveAt)
             .Prepend(new ReplicaEntry(self.Describe(quotesExceptions: true), now, RequestedAt: null))
             .DistinctBy(entry => entry.Report.Id)];
-        return new ReplicaPage([.. entries.Where(entry => !entries.Any(next => Replaces(next, entry))).Select(ToRow)], NoteOf(lists));
+        ReplicaRow[] rows = [.. entries.Where(entry => !entries.Any(next => Replaces(next, entry))).Select(ToRow)];
+        var own = self.Hosted.Where(hosted => hosted.Registration.IsApplication)
+            .Select(application => (application.Name, Has: self.DescribeApplication(application)));
+        var others = _declared.Select(each => (Name: each.Key.Application, Has: AsCurrent(each.Key.Replica, each.Value)));
 
-        ReplicaRow ToRow(ReplicaEntry entry) => new(entry.Report.Names[0], entry.StateAt(now), entry.AliveAt, entry.Report)
+        // A replica of version 0.1.1212 declares nothing, so it may have any job.
+        bool hasEarlierVersion = entries.Any(entry =>
+            entry.Report.TenureVersion != entries[0].Report.TenureVersion && !_declared.Keys.Any(key => key.Replica == entry.Report.Id));
+        if (hasEarlierVersion) own = own.Select(each => each with { Has = each.Has with { IsComplete = false } });
+        return new ReplicaPage(rows, NoteOf(lists))
+        {
+            Applications = own.Concat(others).ToLookup(each => each.Name, each => each.Has),
+            IsUnreachable = lists.Any(list => list.IsOutage),
+        };
+
+        // A dead worker's jobs are overdue, because it has declared them. But its findings are old.
+        ReportedApplication AsCurrent(Guid replica, ReportedApplication declared) =>
+            rows.Any(row => row.Report!.Id == replica && row.State != ReplicaState.Silent) ? declared : declared with { Findings = [] };
+
+        ReplicaRow ToRow(ReplicaEntry entry) => new(
+            entry.Report.Names[0], entry.StateAt(now, entries.Length), entry.AliveAt, entry.Report with { Declares = null })
         {
             Crashes = isDevelopment ? 0 : entries.Count(earlier => Replaces(entry, earlier)),
         };
@@ -41,6 +69,16 @@ internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache, bo
         return isFull ? $"Only {ReplicaDocument.MaxEntries} replicas can report, so others and their problems may be missing." : null;
     }
 
+    private void Remember(string application, ReplicaEntry[] list)
+    {
+        foreach (var key in _declared.Keys.Where(key => key.Application == application && !list.Any(each => each.Report.Id == key.Replica)))
+            _declared.TryRemove(key, out _);
+        foreach (ReplicaReport report in list.Select(entry => entry.Report).Where(report => report.Id != self.Id))
+        {
+            if (report.Declares is { } declared) _declared[(application, report.Id)] = declared;
+        }
+    }
+
     private async Task<ReplicaEntry[]> ReadListAsync(HostedElection owner, CancellationToken timeout)
     {
         ReplicaEntry[] entries = [];
@@ -49,7 +87,8 @@ internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache, bo
             {
                 DateTimeOffset now = cache.Now;
                 entries = [.. seen.State.Where(entry => !entry.IsExpired(now))];
-                if (entries.Any(entry => entry.NeedsRequest(now))) entries = [.. entries.Select(entry => entry.WithRequest(now))];
+                bool needsRequest = entries.Any(entry => entry.NeedsRequest(now, seen.State.Length));
+                if (needsRequest) entries = [.. entries.Select(entry => entry.WithRequest(now))];
                 return seen.Version is not null && entries.SequenceEqual(seen.State) ? null : entries;
             },
             timeout);
@@ -60,9 +99,14 @@ internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache, bo
 /// <summary>All replicas, and why some may be missing.</summary>
 internal sealed record ReplicaPage(IReadOnlyList<ReplicaRow> Rows, string? Note)
 {
-    private IEnumerable<ReplicaReport> Reports => Rows.Select(row => row.Report).OfType<ReplicaReport>();
+    /// <summary>What the replicas have of each application, by its name.</summary>
+    [JsonIgnore]
+    public ILookup<string, ReportedApplication> Applications { get; init; } = null!;
 
-    public HashSet<string> FailedJobs() => [.. Reports.SelectMany(report => report.FailedJobs)];
+    [JsonIgnore]
+    public bool IsUnreachable { get; init; }
+
+    private IEnumerable<ReplicaReport> Reports => Rows.Select(row => row.Report).OfType<ReplicaReport>();
 
     public DateTimeOffset? StartOf(ElectionRow election) => Reports.SelectMany(report => report.Leaderships)
         .FirstOrDefault(leadership => leadership.Election == election.Name && leadership.Token == election.Token)?.Since;

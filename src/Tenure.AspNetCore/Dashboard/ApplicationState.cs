@@ -22,6 +22,9 @@ internal sealed record ApplicationState(
     DateTimeOffset RefusedSince,
     ReplicaPage Replicas)
 {
+    /// <summary>How many tenants have a problem, in a job or in a group. Each counts once.</summary>
+    public int TenantProblems { get; init; }
+
     public bool HidesOutputAndMessages { get; init; }
 }
 

@@ -2,14 +2,12 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Tenure.Dashboard;
-using Tenure.Groups;
-using Tenure.Protocols.Groups;
 using Tenure.Protocols.Schedules;
 using Tenure.Replicas;
 
 namespace Tenure.AspNetCore;
 
-/// <summary>Puts together what the page shows, from the host's registrations and their stores.</summary>
+/// <summary>Puts together what the page shows, from the replicas' reports and the stores.</summary>
 internal sealed class ApplicationView
 {
     private const int MaxProblems = 20;
@@ -18,6 +16,7 @@ internal sealed class ApplicationView
     private readonly bool _isReadOnly;
     private readonly LocalReplica _self;
     private readonly ApplicationReplicas _replicas;
+    private readonly Lazy<ApplicationWorks> _works;
     private readonly HostedElection[] _hosted;
     private readonly DateTimeOffset _started;
 
@@ -27,10 +26,12 @@ internal sealed class ApplicationView
         _isReadOnly = isReadOnly;
         _self = self;
         _hosted = [.. self.Hosted];
+        HostedElection[] applications = [.. _hosted.Where(hosted => hosted.Registration.IsApplication)];
         Cache = new ReadCache(services.GetService<TimeProvider>() ?? TimeProvider.System);
-        Jobs = new ApplicationJobs(_hosted, Cache);
-        FormerJobs = new FormerJobs(_hosted, Cache);
         _replicas = new ApplicationReplicas(self, Cache, services.GetRequiredService<IHostEnvironment>().IsDevelopment());
+        Jobs = new ApplicationJobs(applications, _replicas, Cache);
+        FormerJobs = new FormerJobs(applications, Cache);
+        _works = new(OpenWorks);
         _started = Cache.Now;
     }
 
@@ -40,20 +41,28 @@ internal sealed class ApplicationView
 
     public FormerJobs FormerJobs { get; }
 
+    /// <summary>Returns null if no replica has the group.</summary>
+    public async Task<PartitionGroup?> FindGroupAsync(string name) => _services.GetKeyedService<PartitionGroup>(name)
+        ?? _works.Value.List(await _replicas.ReadAsync()).FirstOrDefault(work => work.Election.Name == name)?.Group?.Group;
+
     public async Task<ApplicationState> ReadAsync(PageQuery query)
     {
-        Cache.RemoveExpired();
+        Cache.RemoveOlderThan(ReadCache.Lasting);
         ConcurrentQueue<ProblemRow> failures = [];
         Task<ReplicaPage> replicas = _replicas.ReadAsync();
         Task<JobPage> jobs = Jobs.ReadAsync(query, replicas, failures.Enqueue);
-        Task<IReadOnlyList<FormerJobRow>> formerJobs = FormerJobs.SearchAsync(query.Search, failures.Enqueue);
+        Task<IReadOnlyList<FormerJobRow>> formerJobs = FormerJobs.SearchAsync(query.Search, replicas, failures.Enqueue);
+
+        // Nothing from before an outage may show beside it.
+        if ((await replicas).IsUnreachable) Cache.RemoveOlderThan(ReadCache.Live);
+
         // The headline and the search cover all groups and elections, not only those that show.
-        Task<GroupRow[]> groups = Task.WhenAll(
-            _hosted.Where(hosted => hosted.Registration.HasPartitions).Select(hosted => ReadGroupAsync(hosted, query, failures.Enqueue)));
-        Task<ElectionRow[]> elections = Task.WhenAll(
-            _hosted.Where(hosted => hosted.Registration is { HasManyElections: false, IsIdle: false })
-                .Select(hosted => ReadElectionAsync(hosted, failures.Enqueue)));
-        await Task.WhenAll(jobs, formerJobs, groups, elections);
+        PageWork[] works = _works.Value.List(await replicas);
+        var readGroups = Task.WhenAll(works.Where(work => work.Group is not null).Select(work => ReadGroupAsync(work, query, failures)));
+        var readElections = Task.WhenAll(works.Where(work => work.Group is null).Select(work => ReadElectionAsync(work, failures)));
+        await Task.WhenAll(jobs, formerJobs, readGroups, readElections);
+        GroupRow[] groups = [.. (await readGroups).Select(group => group.Row).OfType<GroupRow>()];
+        ElectionRow[] elections = [.. (await readElections).OfType<ElectionRow>()];
 
         IEnumerable<ProblemRow> problems = failures
             .Concat(_self.Problems.Select(problem => new ProblemRow(problem.Name, problem.Kind, problem.Message!)))
@@ -71,11 +80,14 @@ internal sealed class ApplicationView
             [.. problems.Take(MaxProblems)],
             await jobs,
             await formerJobs,
-            PageOf(await groups, query),
-            PageOf(await elections, await replicas, query),
+            PageOf(groups, query),
+            PageOf(elections, await replicas, query),
             [.. refused.Take(RefusedWriteList.Capacity)],
             _started,
-            (await replicas).With(LeaseHolders(await jobs, await groups, await elections)));
+            (await replicas).With(LeaseHolders(await jobs, groups, elections)))
+        {
+            TenantProblems = (await jobs).TenantsWithProblems.Union((await readGroups).SelectMany(group => group.Failing)).Count(),
+        };
     }
 
     private static IEnumerable<string?> LeaseHolders(JobPage jobs, GroupRow[] groups, ElectionRow[] elections) =>
@@ -104,53 +116,37 @@ internal sealed class ApplicationView
         return new(all.Length, found.Length, [.. found.Take(query.Limit).Select(row => row with { Since = replicas.StartOf(row) })]);
     }
 
-    private static StatusReader StatusOf(HostedElection group) => group.GetService<PartitionGroup>().Status;
-
     private static string RoleOf(ElectionHealth health)
     {
         if (health.Leadership is not null) return "leads";
         return health.IsCampaigning || health.WaitsForOtherKind ? "stands by" : "is not campaigning";
     }
 
-    private async Task<ElectionRow> ReadElectionAsync(HostedElection hosted, Action<ProblemRow> report)
+    private static async Task<(GroupRow? Row, IEnumerable<string> Failing)> ReadGroupAsync(
+        PageWork work, PageQuery query, ConcurrentQueue<ProblemRow> failures)
     {
-        LeaderElection election = hosted.Election;
+        (GroupRow row, IEnumerable<string> failing) = await work.Group!.ReadAsync(query, work.IsFound ? failures.Enqueue : _ => { });
+        work.IsFound |= row.Changes.Count > 0;
+        return (work.IsFound ? row : null, failing);
+    }
+
+    private async Task<ElectionRow?> ReadElectionAsync(PageWork work, ConcurrentQueue<ProblemRow> failures)
+    {
+        LeaderElection election = work.Election;
         // With the role in the key, this replica's own victory or loss shows at once.
         string role = RoleOf(election.Health);
         (LeaderInfo? leader, _, Exception? error) = await Cache.GetAsync(
-            (hosted, role), ReadCache.Recent, timeout => election.GetLeaderAsync(timeout).AsTask());
-        if (error is not null) report(ProblemRow.Unreachable(hosted.Name, error));
-        return new(hosted.Name, leader?.CandidateId, leader?.TokenNumber) { Role = role, Error = error?.Message };
+            (election, role), ReadCache.Recent, timeout => election.GetLeaderAsync(timeout).AsTask());
+        work.IsFound |= leader is not null;
+        if (!work.IsFound) return null;
+        if (error is not null) failures.Enqueue(ProblemRow.Unreachable(election.Name, error));
+        return new(election.Name, leader?.CandidateId, leader?.TokenNumber) { Role = role, Error = error?.Message };
     }
 
-    private async Task<GroupRow> ReadGroupAsync(HostedElection hosted, PageQuery query, Action<ProblemRow> report)
+    private ApplicationWorks OpenWorks()
     {
-        (GroupSnapshot? group, _, Exception? error) =
-            await Cache.GetAsync(hosted, ReadCache.Live, hosted.GetService<PartitionGroup>().GetAsync);
-        HashSet<int> leased = [];
-        foreach (MemberState[] members in group?.State.Members.Chunk(ReadCache.MaxConcurrentReads) ?? [])
-        {
-            Reading<bool>[] leases = await Task.WhenAll(members.Select(member => ReadLeaseAsync(hosted, member)));
-            leased.UnionWith(members.Where((_, index) => leases[index].Value).Select(member => (int)member.Seat));
-            error = leases.FirstOrDefault(lease => lease.Error is not null)?.Error;
-            if (error is not null) break;
-        }
-
-        // The group's health check reports a damaged record.
-        if (error is not (null or GroupRefusedException)) report(ProblemRow.Unreachable(hosted.Name, error));
-        GroupState? state = error is null ? group?.State : null;
-        GroupRow row = GroupRow.Of(hosted.Name, state, member => leased.Contains(member.Seat));
-        if (state is null || state.Layout != GroupLayout.Names) return row with { Error = error?.Message };
-
-        (MemberPages[]? pages, _, error) =
-            await Cache.GetAsync(hosted, ReadCache.Recent, timeout => StatusOf(hosted).ReadPagesAsync(state, timeout));
-        if (error is null) return row.WithNames(state, pages!, query);
-        report(ProblemRow.Unreachable(hosted.Name, error));
-        return row with { Names = NamePage.Unavailable("the names cannot be read") };
+        ApplicationWorks works = new(_hosted, Cache);
+        _services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(works.Dispose);
+        return works;
     }
-
-    private Task<Reading<bool>> ReadLeaseAsync(HostedElection group, MemberState member) => Cache.GetAsync(
-        (group, member.Seat, member.Token),
-        ReadCache.Recent,
-        timeout => StatusOf(group).HasLeaseAsync(member, timeout));
 }

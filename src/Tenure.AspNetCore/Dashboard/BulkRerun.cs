@@ -4,8 +4,8 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.AspNetCore;
 
 /// <summary>
-/// Counts the failed ticks of many jobs, or requests them again. It reads each record, because a replica that does not run a job
-/// knows little about it.
+/// Counts the failed ticks of many jobs, or requests them again. It reads each record, because the page's copy
+/// may be seconds old.
 /// </summary>
 /// <param name="now">The clock of the ticks.</param>
 /// <param name="failedUntil">
@@ -15,20 +15,21 @@ namespace Tenure.AspNetCore;
 internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
 {
     private const int MaxOmissions = 10;
+    private const string Paused = "the job is paused";
 
     /// <summary>After so many transient errors, the backend counts as down, and the remaining jobs are left out.</summary>
     private const int MaxTransientErrors = 2 * ReadCache.MaxConcurrentReads;
 
     private int _transientErrors;
 
-    public async Task<RerunResult> RunAsync(IEnumerable<ApplicationJob> jobs, CancellationToken timeout)
+    public async Task<RerunResult> RunAsync(ILookup<HostedElection, JobSnapshot> jobs, CancellationToken timeout)
     {
         List<Outcome> outcomes = [];
-        foreach (IGrouping<HostedElection, ApplicationJob> ofOwner in jobs.GroupBy(job => job.Owner))
+        foreach (IGrouping<HostedElection, JobSnapshot> ofOwner in jobs)
         {
             List<Outcome> visited = [];
-            foreach (ApplicationJob[] batch in ofOwner.Chunk(ReadCache.MaxConcurrentReads))
-                visited.AddRange(await Task.WhenAll(batch.Select(job => VisitAsync(job, timeout))));
+            foreach (JobSnapshot[] batch in ofOwner.Chunk(ReadCache.MaxConcurrentReads))
+                visited.AddRange(await Task.WhenAll(batch.Select(job => VisitAsync(ofOwner.Key, job, timeout))));
             if (failedUntil is not null) await AnnounceAsync(ofOwner.Key, visited, timeout);
             outcomes.AddRange(visited);
         }
@@ -36,7 +37,7 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
         IEnumerable<RerunOmission> omissions =
             from outcome in outcomes
             from reason in outcome.Reasons
-            group outcome.Job by reason into alike
+            group outcome.Label by reason into alike
             orderby alike.Count() descending
             select new RerunOmission(alike.Key, alike.Count(), alike.First());
         return new RerunResult(
@@ -66,21 +67,21 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
         }
     }
 
-    private async Task<Outcome> VisitAsync(ApplicationJob listed, CancellationToken timeout)
+    private async Task<Outcome> VisitAsync(HostedElection set, JobSnapshot listed, CancellationToken timeout)
     {
-        Outcome outcome = new(listed.Summary.Id);
+        Outcome outcome = new(listed.Id, listed.Label);
         if (Volatile.Read(ref _transientErrors) >= MaxTransientErrors) return outcome with { Reasons = ["the backend does not respond"] };
         try
         {
-            using JobHandle job = await JobAlias.OpenAsync(listed.Owner.Election, outcome.Job, formerName: null, timeout);
+            using JobHandle job = await JobAlias.OpenAsync(set.Election, outcome.Job, formerName: null, timeout);
             Change(job.State);
             if (failedUntil is not null && outcome.Ticks > 0) await job.UpdateAsync(Change, timeout);
             return outcome;
 
             ScheduleState? Change(ScheduleState? state)
             {
-                outcome = new(job.Name);
-                return state is { IsRemoved: false } ? Request(state, outcome) : state;
+                outcome = new(job.Name, listed.Label);
+                return state is { IsRemoved: false } ? Request(state, outcome, listed) : state;
             }
         }
         catch (LeaderElectionException exception)
@@ -91,7 +92,7 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
         }
     }
 
-    private ScheduleState Request(ScheduleState state, Outcome outcome)
+    private ScheduleState Request(ScheduleState state, Outcome outcome, JobSnapshot listed)
     {
         // Ten old ticks that always fail must not block the others.
         long? first = state.BulkRequest?.NextTick;
@@ -99,7 +100,8 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
         foreach (long tick in (state.FailedTicks ?? []).OrderBy(tick => tick < first).ThenBy(tick => tick))
         {
             RunState? last = state.Runs.FirstOrDefault(run => run.Tick == tick);
-            if (ObstacleOf(state, tick, last) is { } obstacle)
+            // The tenant's record may not have the pause of its whole job yet.
+            if ((listed.Verdict.IsPaused ? Paused : ObstacleOf(state, tick, last)) is { } obstacle)
             {
                 outcome.Reasons.Add(obstacle);
                 if (state.Reruns?.Count >= RunRequests.MaxReruns) next ??= tick;
@@ -118,7 +120,7 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
     private string? ObstacleOf(ScheduleState state, long tick, RunState? last)
     {
         if (RunRequests.IsQueued(state, tick) || RunRequests.PresentTick(state) == tick) return "a tick already waits or runs";
-        if (state.IsPaused) return "the job is paused";
+        if (state.IsPaused) return Paused;
         if (state.Reruns?.Count >= RunRequests.MaxReruns)
             return $"only {RunRequests.MaxReruns} ticks of a job can wait; repeat this when they have run";
         if ((last?.Ended ?? last?.Started) > failedUntil) return "a tick has failed after the count";
@@ -126,7 +128,7 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
         return RunRequests.RerunProblem(state, tick, isKnown: true);
     }
 
-    private sealed record Outcome(string Job)
+    private sealed record Outcome(string Job, string Label)
     {
         public int Ticks { get; set; }
 

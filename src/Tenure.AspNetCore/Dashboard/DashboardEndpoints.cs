@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Tenure.Dashboard;
+using Tenure.Jobs;
 using Tenure.Replicas;
 
 namespace Tenure.AspNetCore;
@@ -71,23 +72,22 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
     private async Task JobAsync(HttpContext http)
     {
         string name = (string?)http.Request.Query["name"] ?? throw ActionRequest.Missing("name");
-        ApplicationJob job = await _view.Jobs.FindAsync(name, http.Request.Query["set"]);
-        JobDetails details = await _view.Jobs.ReadDetailsAsync(job);
+        JobDetails details = await _view.Jobs.ReadDetailsAsync(name, http.Request.Query["set"]);
         await http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(details) : details, ApplicationJson.Default.JobDetails);
     }
 
     private async Task ChangeJobAsync(string name, string verb, ActionRequest request, CancellationToken timeout)
     {
         ScheduledJob? former = verb == "remove" ? await _view.FormerJobs.OpenAsync(name, request.Set) : null;
-        ScheduledJob job = former ?? (await _view.Jobs.FindAsync(name, request.Set)).Open();
-        await OperatorActions.ApplyAsync(job, verb, request, timeout);
+        ScheduledJob job = former ?? await _view.Jobs.OpenAsync(name, request.Set);
+        await OperatorActions.ApplyAsync(request.Expected is { } version ? job.IfUnchanged(version) : job, verb, request, timeout);
     }
 
-    private Task ChangeGroupAsync(string name, string verb, ActionRequest request, CancellationToken timeout)
+    private async Task ChangeGroupAsync(string name, string verb, ActionRequest request, CancellationToken timeout)
     {
-        PartitionGroup group = services.GetKeyedService<PartitionGroup>(name)
+        PartitionGroup group = await _view.FindGroupAsync(name)
             ?? throw RefusalException.NotFound($"This application has no group '{name}'.");
-        return OperatorActions.ApplyAsync(group, verb, request, timeout);
+        await OperatorActions.ApplyAsync(group, verb, request, timeout);
     }
 
     /// <summary>
@@ -117,7 +117,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
     {
         // A cached catalog may lack the newest tenants.
         _view.Cache.Clear();
-        ApplicationJob[] jobs = await _view.Jobs.FindAllAsync(request.Name, request.Set);
+        ILookup<HostedElection, JobSnapshot> jobs = await _view.Jobs.FindAllAsync(request.Name, request.Set);
         return await new BulkRerun(_view.Cache.Now, failedUntil).RunAsync(jobs, cancellationToken);
     }
 
@@ -182,9 +182,13 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
             if (refusal is null) throw;
             throw refusal;
         }
+        finally
+        {
+            // After a refusal too, the page must show the new state.
+            _view.Cache.Clear();
+        }
 
         _logger.DashboardAction(user, action, subject);
-        _view.Cache.Clear();
         http.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 }

@@ -1,32 +1,34 @@
 using Microsoft.AspNetCore.Http;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
+using Tenure.Replicas;
 
 namespace Tenure.AspNetCore;
 
 /// <summary>
 /// Finds the jobs that have left a host's sets, and whose history is still stored. No list has them, so it reads them by name.
 /// </summary>
-internal sealed class FormerJobs(IReadOnlyList<HostedElection> hosted, ReadCache cache)
+internal sealed class FormerJobs(IReadOnlyList<HostedElection> sets, ReadCache cache)
 {
-    private readonly HostedElection[] _sets = [.. hosted.Where(ApplicationJob.IsSet)];
-
     /// <param name="search">The whole name of a job or a tenant.</param>
+    /// <param name="replicas">They declare the tenant jobs.</param>
     /// <param name="report">Gets an outage of the store.</param>
-    public async Task<IReadOnlyList<FormerJobRow>> SearchAsync(string search, Action<ProblemRow> report)
+    public async Task<IReadOnlyList<FormerJobRow>> SearchAsync(string search, Task<ReplicaPage> replicas, Action<ProblemRow> report)
     {
         if (!IsName(search)) return [];
+        ILookup<string, ReportedApplication> declared = (await replicas).Applications;
         FormerJobRow?[] rows = await Task.WhenAll(
-            from set in _sets
-            from name in NamesIn(set, search).Where(IsName)
-            select ReadRowAsync(set, name));
+            from set in sets
+            from row in NamesIn(set, declared[set.Name], search).DistinctBy(row => row.Name)
+            where IsName(row.Name)
+            select ReadRowAsync(set, row));
         return [.. rows.OfType<FormerJobRow>()];
 
-        async Task<FormerJobRow?> ReadRowAsync(HostedElection set, string name)
+        async Task<FormerJobRow?> ReadRowAsync(HostedElection set, FormerJobRow row)
         {
-            Reading<ScheduleState?> record = await ReadAsync(set, name, ReadCache.Recent);
-            if (IsOutage(record.Error)) report(ProblemRow.Unreachable(set.Name, record.Error!));
-            return record.Value is { IsForgotten: false } ? new FormerJobRow(name, set.Name) : null;
+            Reading<ScheduleState?> record = await ReadAsync(set, row.Name, ReadCache.Recent);
+            if (record.IsOutage) report(ProblemRow.Unreachable(set.Name, record.Error!));
+            return record.Value is { IsForgotten: false } ? row : null;
         }
     }
 
@@ -35,11 +37,11 @@ internal sealed class FormerJobs(IReadOnlyList<HostedElection> hosted, ReadCache
     public async Task<ScheduledJob?> OpenAsync(string name, string? set)
     {
         if (!IsName(name)) return null;
-        foreach (HostedElection owner in _sets.Where(each => set is null || each.Name == set))
+        foreach (HostedElection owner in sets.Where(each => set is null || each.Name == set))
         {
             Reading<ScheduleState?> record = await ReadAsync(owner, name, maxAge: TimeSpan.Zero);
-            if (IsOutage(record.Error)) throw new RefusalException(StatusCodes.Status503ServiceUnavailable, record.Error!.Message);
-            if (record.Value is not null) return owner.GetService<JobSet>().GetJob(name);
+            if (record.IsOutage) throw new RefusalException(StatusCodes.Status503ServiceUnavailable, record.Error!.Message);
+            if (record.Value is not null) return ApplicationSet.Open(owner).GetJob(name);
         }
 
         return null;
@@ -47,21 +49,14 @@ internal sealed class FormerJobs(IReadOnlyList<HostedElection> hosted, ReadCache
 
     private static bool IsName(string text) => FencingToken.IsName(text) && text.Length <= JobDefinition.MaxNameLength;
 
-    /// <summary>
-    /// Whether an error shows that the store has failed. A user may type a name that the store forbids, or that is not a job's.
-    /// </summary>
-    private static bool IsOutage(Exception? error) =>
-        error is not (null or ArgumentException or LeaderElectionException { IsTransient: false });
-
-    private static IEnumerable<string> NamesIn(HostedElection set, string search)
+    private static IEnumerable<FormerJobRow> NamesIn(HostedElection set, IEnumerable<ReportedApplication> replicas, string search)
     {
-        var workload = (JobSetWorkload)set.Registration.Workload!;
-        IEnumerable<string> ofTenant =
-            from job in workload.Jobs.Values
-            where job.Source is not null
-            from source in new[] { job.Name, workload.OptionsOf(job).FormerName }.OfType<string>()
-            select JobDefinition.NameOf(source, search);
-        return ofTenant.Append(search);
+        IEnumerable<string?> formerNames =
+            LocalReplica.JobsOf(set)?.Declared.Values.Where(job => job.HasTenants).Select(job => job.Options.FormerName) ?? [];
+        IEnumerable<FormerJobRow> ofTenant = replicas.SelectMany(replica => replica.Works)
+            .Where(work => work.Kind == ReportedWork.TenantJob).Select(work => work.Name).Union(formerNames.OfType<string>())
+            .Select(source => new FormerJobRow(TenantJobName.Of(source, search), set.Name, $"{source}:{search}"));
+        return ofTenant.Append(new(search, set.Name, search));
     }
 
     /// <summary>Only the record's set shows that the job is not that of another application at the same store.</summary>
@@ -73,4 +68,5 @@ internal sealed class FormerJobs(IReadOnlyList<HostedElection> hosted, ReadCache
         });
 }
 
-internal sealed record FormerJobRow(string Name, string Set);
+/// <param name="Label">See <see cref="JobSnapshot.Label"/>.</param>
+internal sealed record FormerJobRow(string Name, string Set, string Label);

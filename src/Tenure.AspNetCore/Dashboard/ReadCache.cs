@@ -47,19 +47,11 @@ internal sealed class ReadCache(TimeProvider clock)
         }
     }
 
-    public void RemoveExpired()
+    public void RemoveOlderThan(TimeSpan age)
     {
         lock (_gate)
         {
-            foreach (var (key, _) in _entries.Where(entry => entry.Value.Age > Lasting)) _entries.Remove(key);
-        }
-    }
-
-    public void Remove<T>()
-    {
-        lock (_gate)
-        {
-            foreach (var key in _entries.Keys.Where(key => key.Item1 == typeof(T))) _entries.Remove(key);
+            foreach (var (key, _) in _entries.Where(entry => entry.Value.Age > age && entry.Value.Read.IsCompleted)) _entries.Remove(key);
         }
     }
 
@@ -68,7 +60,8 @@ internal sealed class ReadCache(TimeProvider clock)
         lock (_gate) _entries.Clear();
     }
 
-    private async Task<Reading<T>> ReadAsync<T>(Func<CancellationToken, Task<T>> read)
+    /// <summary>Reads with the same limit, and shares nothing.</summary>
+    public async Task<Reading<T>> ReadAsync<T>(Func<CancellationToken, Task<T>> read)
     {
         using Activity untraced = Untraced.Start();
         using CancellationTokenSource timeout = new(ReadTimeout);
@@ -93,4 +86,9 @@ internal sealed class ReadCache(TimeProvider clock)
 }
 
 /// <summary>The result of a read, and when it was sent.</summary>
-internal sealed record Reading<T>(T? Value, DateTimeOffset At, Exception? Error);
+internal sealed record Reading<T>(T? Value, DateTimeOffset At, Exception? Error)
+{
+    /// <summary>Whether the store has failed, and not refused one record. A user may also type a name that the store forbids.</summary>
+    public bool IsOutage =>
+        Error is not (null or ArgumentException or NotSupportedException or LeaderElectionException { IsTransient: false });
+}

@@ -39,6 +39,7 @@ internal static class Redaction
     /// <summary>Returns a refusal's message without the backend's details. Only 409 and 503 can have any.</summary>
     public static string Of(RefusalException refusal) => refusal.Status switch
     {
+        _ when refusal.IsSafe => refusal.Message,
         StatusCodes.Status409Conflict => $"The request was refused, and {Hidden}. The replica's log has the reason of an action.",
         StatusCodes.Status503ServiceUnavailable => $"The backend has failed, and {Hidden}. An action may have taken effect.",
         _ => refusal.Message,
@@ -55,7 +56,7 @@ internal static class Redaction
         : report with { Problems = [.. report.Problems.Select(problem => problem with { Message = Describe(problem.Kind) })] };
 
     private static RepairStep Of(RepairStep step) =>
-        step.Problem == JobReport.Unreadable ? new(step.Target, step.Name, step.Problem, Describe(step.Problem), step.Action) : step;
+        step.Problem == JobFinding.Unreadable ? new(step.Target, step.Name, step.Problem, Describe(step.Problem), step.Action) : step;
 
     private static string Describe(string kind) => $"{kind} ({Hidden})";
 

@@ -7,6 +7,9 @@ internal sealed class RefusalException(int status, string message) : Exception(O
 {
     public int Status => status;
 
+    /// <summary>Whether the message is known to quote no error of a backend.</summary>
+    public bool IsSafe { get; private init; }
+
     public static RefusalException BadRequest(string message) => new(StatusCodes.Status400BadRequest, message);
 
     public static RefusalException NotFound(string message) => new(StatusCodes.Status404NotFound, message);
@@ -15,6 +18,7 @@ internal sealed class RefusalException(int status, string message) : Exception(O
     public static RefusalException? Of(Exception exception) => exception switch
     {
         RefusalException refusal => refusal,
+        JobChangedException => new(StatusCodes.Status409Conflict, exception.Message) { IsSafe = true },
         LeaderElectionException { IsTransient: true } =>
             new(StatusCodes.Status503ServiceUnavailable, exception.Message),
         LeaderElectionException => new(StatusCodes.Status409Conflict, exception.Message),

@@ -14,7 +14,7 @@ internal sealed record RepairView(string Plan, int Compared, IReadOnlyList<Repai
     {
         // Tokens and early ticks change by themselves, but no tick may be run or dismissed that the operator has not seen.
         IEnumerable<string> steps = plan.Steps.Select(step =>
-            step.Problem == Jobs.JobReport.EffectsLost ? step.ToString() : $"{step.Name} {step.Problem}");
+            step.Problem == Jobs.JobFinding.EffectsLost ? step.ToString() : $"{step.Name} {step.Problem}");
         byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', steps)));
         return new(Convert.ToHexStringLower(hash), plan.Compared, plan.Steps, plan.Omissions);
     }

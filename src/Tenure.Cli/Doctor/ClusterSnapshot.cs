@@ -14,7 +14,7 @@ internal sealed record ClusterSnapshot(IReadOnlyList<MemberSnapshot> Members)
 
     public Reading<LeaseSnapshot> Leases { get; init; } = Reading<LeaseSnapshot>.Missing("they were not read");
 
-    public Reading<JobSnapshot> Jobs { get; init; } = Reading<JobSnapshot>.Missing("they were not read");
+    public Reading<JobLoad> Jobs { get; init; } = Reading<JobLoad>.Missing("they were not read");
 
     /// <summary>Null if the user did not allow writes.</summary>
     public Reading<RoundTrips>? Writes { get; init; }

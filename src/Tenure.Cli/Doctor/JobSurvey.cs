@@ -31,7 +31,7 @@ internal sealed class JobSurvey(MemberClient member, long now)
     private readonly Dictionary<(string Expression, string TimeZone), int> _ticksPerDay = [];
 
     /// <param name="compacted">The revision up to which the member has compacted its history; null if it does not say.</param>
-    public async Task<JobSnapshot> ReadAsync(long? compacted, CancellationToken cancellationToken)
+    public async Task<JobLoad> ReadAsync(long? compacted, CancellationToken cancellationToken)
     {
         KeyValue[] all = await EtcdRecord.ListKeysAsync(page => RangeAsync(page, cancellationToken), ScheduleFormat.Key, FirstPage)
             .Take(MaxKeys).ToArrayAsync(cancellationToken);
@@ -49,7 +49,7 @@ internal sealed class JobSurvey(MemberClient member, long now)
         double? keptDays = compacted > 0 && found is [(var busiest, { WritesPerDay: > 0 } job), ..]
             ? await CountVersionsAsync(busiest, compacted.Value, cancellationToken) / job.WritesPerDay
             : null;
-        return new JobSnapshot([.. found.Select(each => each.Job)], IsPartial: keys.Length > MaxJobs || all.Length == MaxKeys, keptDays);
+        return new JobLoad([.. found.Select(each => each.Job)], IsPartial: keys.Length > MaxJobs || all.Length == MaxKeys, keptDays);
     }
 
     private static string? NameOf(KeyValue record) => RecordKey.ElectionOf(record.Key.Span, ScheduleFormat.Key);
@@ -139,6 +139,6 @@ internal sealed class JobSurvey(MemberClient member, long now)
 /// <param name="Jobs">Those that write most come first.</param>
 /// <param name="IsPartial">Whether there may be more jobs.</param>
 /// <param name="KeptDays">How many days of the first job's history the store has; null if no compaction is known.</param>
-internal sealed record JobSnapshot(IReadOnlyList<FoundJob> Jobs, bool IsPartial, double? KeptDays);
+internal sealed record JobLoad(IReadOnlyList<FoundJob> Jobs, bool IsPartial, double? KeptDays);
 
 internal sealed record FoundJob(string Name, long WritesPerDay, long BytesPerDay);

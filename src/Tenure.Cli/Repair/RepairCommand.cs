@@ -106,7 +106,7 @@ internal static class RepairCommand
         string problems = Figures.Count(plan.Steps.Count, "problem");
         List<string> parts = [applied > 0 ? $"repaired {applied} of {problems}" : $"{problems}, and nothing was changed"];
         if (plan.Steps.Count(step => step.CanApply) > applied) parts.Add($"{Apply.Name} carries out this plan");
-        if (plan.Steps.Any(step => step is { CanApply: false, Problem: Jobs.JobReport.EffectsLost }))
+        if (plan.Steps.Any(step => step is { CanApply: false, Problem: Jobs.JobFinding.EffectsLost }))
             parts.Add($"lost ticks need {RunLost.Name} or {DismissLost.Name}");
         return $"{compared}: {string.Join("; ", parts)}";
     }

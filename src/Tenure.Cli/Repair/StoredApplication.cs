@@ -78,7 +78,7 @@ internal sealed class StoredApplication(ParseResult parsed, DbDataSource? fences
             return;
         }
 
-        string[] others = [.. listing.Jobs.Select(job => job.Status?.Election ?? job.Name).Where(done.Add)];
+        string[] others = [.. listing.Jobs.Select(job => job.Id).Where(done.Add)];
         RepairTarget target = new(store, Fences: [], store.Clock.Checked(TimeProvider.System))
         {
             HasJobs = true,

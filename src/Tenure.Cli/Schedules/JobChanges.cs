@@ -34,7 +34,7 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
 
     private static readonly Option<bool> Pause = new("--pause")
     {
-        Description = "Suspend the planned ticks on all replicas. A run in progress continues.",
+        Description = "Suspend the planned ticks on all replicas, and of a tenant job for all tenants. A run in progress continues.",
     };
 
     private static readonly Option<bool> Resume = new("--resume")
@@ -61,14 +61,14 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
     /// <summary>Returns null if the command line asks for no change.</summary>
     public async Task<string?> ApplyAsync(ParseResult parsed)
     {
-        if (parsed.GetValue(RunNow)) return await RunNowAsync();
-        if (parsed.GetValue(Cancel)) return await CancelAsync();
-        if (parsed.GetValue(Dismiss)) return await DismissAsync();
-        if (parsed.GetValue(Pause)) return await PauseAsync();
-        if (parsed.GetValue(Resume)) return await ResumeAsync();
-        if (parsed.GetValue(Reset)) return await ResetAsync();
         try
         {
+            if (parsed.GetValue(RunNow)) return await RunNowAsync();
+            if (parsed.GetValue(Cancel)) return await CancelAsync();
+            if (parsed.GetValue(Dismiss)) return await DismissAsync();
+            if (parsed.GetValue(Pause)) return await PauseAsync();
+            if (parsed.GetValue(Resume)) return await ResumeAsync();
+            if (parsed.GetValue(Reset)) return await ResetAsync();
             if (parsed.GetValue(RunAgain) is { } tick) return await RunAgainAsync(tick);
             return parsed.GetValue(Rename) is { } name ? await RenameAsync(name) : null;
         }
@@ -122,7 +122,8 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
     private async Task<string> DismissAsync()
     {
         await job.DismissFailuresAsync(cancellationToken);
-        int count = before.Status.FailedTicks.Count;
+        IEnumerable<DateTimeOffset> left = (await job.GetStatusAsync(cancellationToken))?.FailedTicks ?? [];
+        int count = before.Status.FailedTicks.Except(left).Count();
         string lost = before.Status.LostTicks is [] ? "" : $" and {Figures.Count(before.Status.LostTicks.Count, "lost tick")}";
         return $"no longer reports its {(count > 0 ? Figures.Count(count, "failed tick") : "earlier failures")}{lost}";
     }
@@ -130,7 +131,9 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
     private async Task<string> PauseAsync()
     {
         await job.PauseAsync(cancellationToken);
-        return (before.Status.IsPaused ? "was already paused" : "is paused") + (before.IsRunning ? "; the present run continues" : "");
+        string result = before.Status.IsPaused ? "was already paused" : "is paused";
+        return result + (before.Status.Snapshot.HasTenants ? " for all tenants" : "")
+            + (before.IsRunning ? "; the present run continues" : "");
     }
 
     private async Task<string> ResumeAsync()

@@ -29,7 +29,7 @@ internal static class JobTable
                 $"there is no job set '{set}' {service.Place(parsed)}: give the name that the program passes to AddTenure");
         }
 
-        await Task.WhenAll(found.Jobs.Select(job => RunnerWatch.WaitAsync(election, job.Status, cancellationToken)));
+        await Task.WhenAll(found.Jobs.Select(job => RunnerWatch.WaitAsync(election, job, cancellationToken)));
         found = await found.WithLeadersAsync(election, cancellationToken);
         if (json) Report.Json(new() { ["jobs"] = new JsonArray([.. found.Jobs.Select(job => Values(job, now))]) });
         else if (found.Jobs.Count == 0) Console.WriteLine(OneLine.Of($"no jobs {service.Place(parsed)}"));
@@ -42,23 +42,20 @@ internal static class JobTable
                 + "of a long or unusual name, and no job set lists it; `tenure schedule NAME` shows such a job");
         }
 
-        return found.Jobs.Where(job => job.Status is null).ToArray() is [var first, ..] unreadable
-            ? throw new CommandFailedException($"cannot read {Figures.Count(unreadable.Length, "job")}: {first.Error}")
+        return found.Jobs.Where(job => job.State is null).ToArray() is [var first, ..] unreadable
+            ? throw new CommandFailedException($"cannot read {Figures.Count(unreadable.Length, "job")}: {first.Note}")
             : ExitCode.Done;
     }
 
     private static IEnumerable<string> Lines(JobListing found, DateTimeOffset now) => TextTable.Of(
     [
         ["JOB", "SET", "SCHEDULE", "NEXT TICK", "LAST TICK", "RESULT", "PROBLEMS"],
-        .. found.Jobs.Select(job => job.Status is { } status
-            ? ViewOf(status, job, now).Row()
-            : [job.Name, "-", "-", "-", "-", "-", "unreadable"]),
+        .. found.Jobs.Select(job => job.State is null
+            ? [job.Name, "-", "-", "-", "-", "-", "unreadable"]
+            : JobView.Of(job, leader: null, now).Row()),
     ]);
 
-    private static JobView ViewOf(JobStatus status, ListedJob job, DateTimeOffset now) =>
-        new(status, Leader: null, now) { LeaderOfRun = job.Leader };
-
-    private static JsonObject Values(ListedJob job, DateTimeOffset now) => job.Status is { } status
-        ? ViewOf(status, job, now).Summary()
-        : new() { ["job"] = job.Name, ["problems"] = new JsonArray("unreadable"), ["error"] = job.Error };
+    private static JsonObject Values(JobSnapshot job, DateTimeOffset now) => job.State is null
+        ? new() { ["job"] = job.Name, ["problems"] = new JsonArray("unreadable"), ["error"] = job.Note }
+        : JobView.Of(job, leader: null, now).Summary();
 }

@@ -21,17 +21,19 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     /// <summary>No new tick starts at or before this instant.</summary>
     public DateTimeOffset Cursor => DateTimeOffset.FromUnixTimeMilliseconds(Status.State.Cursor);
 
-    /// <summary>A list reads the leader only of a job that runs.</summary>
-    public KnownLeader? LeaderOfRun { get; init; } = new(Leader?.CandidateId);
-
     public bool IsRunning => Verdict.IsRunning;
 
-    private JobVerdict Verdict =>
-        JobVerdict.Of(Status.State, Now.ToUnixTimeMilliseconds(), JobVerdict.MinGrace) with { Leader = LeaderOfRun };
+    private JobSnapshot Job => Status.Snapshot;
+
+    private JobVerdict Verdict => Job.Verdict;
+
+    /// <summary>Moves a job that was just read to this machine's time.</summary>
+    public static JobView Of(JobSnapshot job, LeaderInfo? leader, DateTimeOffset now) => new(new JobStatus(job.At(now)), leader, now);
 
     public IEnumerable<string> Lines()
     {
         List<string> lines = [.. TextTable.Of([.. Facts()])];
+        if (Job.HasTenants) return lines;
         if (Status.NextTick is not null) lines.AddRange(["", .. TextTable.Of(TickRows())]);
         if (Status.LostTicks.Count > 0)
             lines.AddRange(["", "TICKS WHOSE EFFECTS THE DATABASE HAS LOST, for `tenure repair`", .. Status.LostTicks.Select(Tick.Format)]);
@@ -46,12 +48,12 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     /// <summary>The job's line in a list.</summary>
     public string[] Row() =>
     [
-        Status.Name,
+        Job.Label,
         Set ?? "-",
         Status.TimeZone == Timetable.Utc ? Status.Expression : $"{Status.Expression} in {Status.TimeZone}",
         Status.IsPaused ? "paused" : Format(Status.NextTick) ?? "-",
         .. Runs is [var last, ..]
-            ? (string[])[Tick.Format(last.Tick.Time), IsAbandoned(last) ? "unknown" : NameOf(last.Result)]
+            ? (string[])[Tick.Format(last.Tick.Time), IsAbandoned(last) ? "unknown" : ResultOf(last)]
             : ["-", "-"],
         string.Join(", ", Problems().DefaultIfEmpty("-")),
     ];
@@ -62,6 +64,8 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         ["job"] = Status.Name,
         ["election"] = Status.Election,
         ["set"] = Set,
+        ["tenant"] = Job.Tenant,
+        ["version"] = Status.Version,
         ["expression"] = Status.Expression,
         ["timeZone"] = Status.TimeZone,
         ["paused"] = Status.IsPaused,
@@ -114,16 +118,24 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         };
         if (run.ErrorMessage is not null) values["errorMessage"] = run.ErrorMessage;
         if (IsAbandoned(run)) values["abandoned"] = true;
+        if (run.IsCancellationRequested) values["cancelled"] = true;
         if (run.Tick.IsRerun) values["rerun"] = true;
         return values;
     }
 
     private IEnumerable<string[]> Facts()
     {
-        yield return ["job", Status.Name];
+        yield return ["job", Job.Label];
         if (Status.Election != Status.Name) yield return ["election", Status.Election];
         if (Set is not null) yield return ["set", Set];
         yield return ["schedule", $"{Status.Expression} in {Status.TimeZone}"];
+        yield return ["version", $"{Status.Version}, for --expect"];
+        if (Job.HasTenants)
+        {
+            yield return ["state", Status.IsPaused ? "paused for all tenants; --resume ends the pause" : "runs for each tenant"];
+            yield break;
+        }
+
         string nobody = Set is null ? "nobody, so no tick starts" : "nobody; a job of a set has one only around a run";
         yield return ["leader", Leader is null ? nobody : $"'{Leader.CandidateId}' with token {Leader.TokenNumber}"];
         foreach (string state in States()) yield return ["state", state];
@@ -148,13 +160,17 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     private List<string> States()
     {
         List<string> states = [];
-        if (Status.IsPaused) states.Add("paused; --resume ends the pause");
+        bool isHeld = Status is { IsPaused: true, State.SharedPause.IsHeld: true };
+        if (Status.IsPaused) states.Add(isHeld ? $"paused with all tenants of '{Job.Source}'" : "paused; --resume ends the pause");
+        if (Status.SkippedByPause(Now) is { } skipped)
+            states.Add($"the pause has skipped {Figures.Count(skipped.Count, "tick")} since {RunText.Instant(skipped.First)}");
         if (IsRunning) states.Add($"running for {Length(Now - Status.Runs[0].Started)}");
         if (IsRunning && Status.Runs[0].IsCancellationRequested) states.Add("the run is cancelled, but has not ended yet");
         if (Verdict.Lateness is { } late) states.Add(Describe(late));
         if (Verdict.IsFailing) states.Add("failing: the last run that ended has not succeeded");
         if (JobStatus.InstantOf(Status.State.RetryAt) is { } retry && !Status.IsPaused)
             states.Add($"attempt {Status.Runs[0].Tick.Attempt + 1} of the last tick is due at {Tick.Format(retry)}");
+        if (Status.State.IsRetryPaused) states.Add("the pause holds back the retry of the last tick; --run-now starts it");
         if (Status.IsRunRequested) states.Add("a run is requested");
         states.AddRange(Status.PendingReruns.Select(tick => $"{Tick.Format(tick)} waits to run again"));
         if (Status.State.DroppedTick is { } dropped)
@@ -197,8 +213,8 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         Tick.Format(run.Started.AddMilliseconds(-run.Started.Millisecond)),
         run.Duration is { } duration ? Length(duration) : "-",
         run.CandidateId,
-        (IsAbandoned(run) ? RunText.Abandoned : NameOf(run.Result))
-            + (run.Error is null ? "" : $": {run.Error}")
+        (IsAbandoned(run) ? RunText.Abandoned : ResultOf(run))
+            + (run.Error is null or RunText.Cancellation ? "" : $": {run.Error}")
             + (run.ErrorMessage is null ? "" : $": {run.ErrorMessage}")
             + (run.IsManual && !run.Tick.IsRerun ? " (manual)" : "")
             + (run.Tick.IsRerun ? " (rerun)" : ""),
@@ -212,6 +228,9 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     private static string InWords(TickSkipReason reason) => RunText.Reason((SkipReason)reason);
 
     private static string NameOf(TickSkipReason reason) => JsonNamingPolicy.CamelCase.ConvertName(reason.ToString());
+
+    private static string ResultOf(JobRun run) =>
+        run is { IsCancellationRequested: true, Result: RunResult.Failed or RunResult.Interrupted } ? "cancelled" : NameOf(run.Result);
 
     private static string NameOf(RunResult result) => result.ToString().ToLowerInvariant();
 

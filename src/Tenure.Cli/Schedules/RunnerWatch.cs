@@ -13,11 +13,11 @@ internal static class RunnerWatch
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
 
     /// <summary>Returns at the lease's next renewal or its end, with true if the job has to be read again.</summary>
-    public static async Task<bool> WaitAsync(LeaderElection owner, JobStatus? job, CancellationToken cancellationToken)
+    public static async Task<bool> WaitAsync(LeaderElection owner, JobSnapshot job, CancellationToken cancellationToken)
     {
-        if (job?.State.Last is not { Status: RunStatus.Running } run) return false;
+        if (job.State?.Last is not { Status: RunStatus.Running } run) return false;
         if (Timetable.Now(TimeProvider.System) - run.Started < MaxWait.TotalMilliseconds) return false;
-        using LeaderElection reader = owner.OpenJob(job.Election);
+        using LeaderElection reader = owner.OpenJob(job.Id);
 
         // The next read reports an error.
         await owner.Runtime.WithTimeoutAsync(MaxWait, reader.GetLivingLeaderAsync, cancellationToken).SuppressThrowing();

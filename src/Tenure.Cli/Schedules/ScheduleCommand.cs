@@ -5,6 +5,7 @@ using Tenure.Cli.Leader;
 using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
 using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
 
 namespace Tenure.Cli.Schedules;
 
@@ -21,7 +22,7 @@ internal static class ScheduleCommand
 
     private static readonly Argument<string?> Job = new("JOB")
     {
-        Description = "The job's name. Without it, all jobs are listed.",
+        Description = "The job's name, or JOB:TENANT for one tenant. Without it, all jobs are listed.",
         Arity = ArgumentArity.ZeroOrOne,
         CustomParser = result => CommonOptions.Name(result, "the job's name"),
     };
@@ -43,12 +44,19 @@ internal static class ScheduleCommand
         Description = "Remove a job that no replica has any more, or a former tenant's, with its runs and error messages.",
     };
 
+    private static readonly Option<string?> Expect = new("--expect")
+    {
+        Description = "Make the change only if what it is about is the same as in this version of the job, which its status shows.",
+        HelpName = "VERSION",
+        CustomParser = ParseVersion,
+    };
+
     private static readonly Option<bool> Json = CommonOptions.Json();
 
     public static Command Create()
     {
         Command command = new("schedule", About) { Job, Json, Set, History };
-        foreach (Option flag in JobChanges.Flags.Append(Remove)) command.Add(flag);
+        foreach (Option flag in JobChanges.Flags.Append(Remove).Append(Expect)) command.Add(flag);
         command.Add(ClockFlag.NoCheck);
         ElectionPlace.AddTo(command);
         command.Validators.Add(Validate);
@@ -66,6 +74,7 @@ internal static class ScheduleCommand
         {
             return await new ScheduledJob(election).GetStatusAsync(cancellationToken) switch
             {
+                { Snapshot.HasTenants: true } => $"'{name}' is a job with tenants, each of which has its own election",
                 { } job when job.Election != name =>
                     $"'{name}' is a renamed job, whose election is '{job.Election}'; `tenure schedule {name}` shows its leader",
                 { State.Set: { } set } =>
@@ -87,18 +96,21 @@ internal static class ScheduleCommand
         bool hasName = result.GetResult(Job) is { Tokens.Count: > 0 };
         if (given is [var one, var other, ..]) result.AddError($"set only one of {one.Name} and {other.Name}");
         else if (given is [var flag] && !hasName) result.AddError($"{flag.Name} needs the name of a job");
+        else if (result.GetResult(Expect) is not null && (given is [] || given[0] == History))
+            result.AddError($"{Expect.Name} needs a change, such as --run-again");
         else if (hasName && result.GetResult(Set) is not null)
             result.AddError($"{Set.Name} is only for the list; a job's name is enough to find it");
     }
 
     private static async Task<int> RunAsync(ParseResult parsed, string name, CancellationToken cancellationToken)
     {
-        using LeaderElection election = ElectionPlace.Of(parsed).Open(parsed, name, options: null);
+        string stored = await FindStoredNameAsync(parsed, name, cancellationToken);
+        using LeaderElection election = ElectionPlace.Of(parsed).Open(parsed, stored, options: null);
         if (parsed.GetValue(Remove)) return await RemoveAsync(parsed, election, cancellationToken);
 
-        ScheduledJob job = new(election);
+        ScheduledJob job = Open(parsed, election);
         JobView view = await ReadAsync(parsed, election, cancellationToken);
-        if (!JobChanges.IsRequested(parsed) && await RunnerWatch.WaitAsync(election, view.Status, cancellationToken))
+        if (!JobChanges.IsRequested(parsed) && await RunnerWatch.WaitAsync(election, view.Status.Snapshot, cancellationToken))
             view = await ReadAsync(parsed, election, cancellationToken);
         if (parsed.GetValue(History)) view = view with { Runs = await job.GetHistoryAsync(cancellationToken) };
         if (JobChanges.IsRequested(parsed)) await ClockFlag.ThrowIfWrongAsync(election, cancellationToken);
@@ -110,6 +122,38 @@ internal static class ScheduleCommand
         return ExitCode.Done;
     }
 
+    private static string ParseVersion(ArgumentResult result)
+    {
+        string text = CommonOptions.Text(result).Trim();
+        if (JobVersion.Parse(text) is null) result.AddError("--expect: it is not a job's version; copy that from `tenure schedule JOB`");
+        return text;
+    }
+
+    private static ScheduledJob Open(ParseResult parsed, LeaderElection election) =>
+        parsed.GetValue(Expect) is { } version ? new ScheduledJob(election).IfUnchanged(version) : new(election);
+
+    /// <summary>Finds a tenant's job also by the name that the list shows, in which the tenant is not encoded.</summary>
+    private static async Task<string> FindStoredNameAsync(ParseResult parsed, string name, CancellationToken cancellationToken)
+    {
+        IEnumerable<int> colons = Enumerable.Range(0, name.Length).Where(index => name[index] == ':');
+        string[] names = [.. colons.Select(colon => TenantJobName.Of(name[..colon], name[(colon + 1)..])).Prepend(name).Distinct()];
+        foreach (string candidate in names.Length > 1 ? names : [])
+        {
+            using LeaderElection election = ElectionPlace.Of(parsed).Open(parsed, candidate, options: null);
+            try
+            {
+                using JobHandle job = await JobHandle.OpenAsync(election, candidate, cancellationToken);
+                if (job.State is not null) return candidate;
+            }
+            catch (LeaderElectionException exception) when (!exception.IsTransient)
+            {
+                // The store may forbid such a name.
+            }
+        }
+
+        return name;
+    }
+
     private static async Task<int> RemoveAsync(ParseResult parsed, LeaderElection election, CancellationToken cancellationToken)
     {
         LeaderInfo? leader = await LeaderCommand.GetLeaderAsync(election, ElectionPlace.Of(parsed), parsed, cancellationToken);
@@ -117,7 +161,7 @@ internal static class ScheduleCommand
         if (job.State is null) throw await NoSuchJobAsync(parsed, election, leader, cancellationToken);
         try
         {
-            await new ScheduledJob(election).RemoveOrRefuseAsync(cancellationToken);
+            await Open(parsed, election).RemoveOrRefuseAsync(cancellationToken);
         }
         catch (LeaderElectionException refusal) when (!refusal.IsTransient)
         {
@@ -155,6 +199,6 @@ internal static class ScheduleCommand
             leader = await LeaderCommand.GetLeaderAsync(original, service, parsed, cancellationToken);
         }
 
-        return new JobView(status, leader, TimeProvider.System.GetUtcNow());
+        return JobView.Of(status.Snapshot.WithLeader(new(leader?.CandidateId)), leader, TimeProvider.System.GetUtcNow());
     }
 }

@@ -58,17 +58,13 @@ internal sealed record GroupRow(
         };
     }
 
-    /// <summary>Adds the names to the row of this state.</summary>
-    public GroupRow WithNames(GroupState state, IReadOnlyList<MemberPages> pages, PageQuery query)
+    public bool HasLease(MemberState member) => Members.Any(row => row.Seat == member.Seat && row.HasLease);
+
+    public GroupRow WithNames(NameTable table, PageQuery query) => this with
     {
-        var table =
-            NameTable.Merge(state, pages, member => Members.Any(row => row.Seat == member.Seat && row.HasLease));
-        return this with
-        {
-            Names = NamePage.Of(table, query.NamesOf(Name)),
-            Members = [.. Members.Select(member => member with { NameCount = table.CountOf(member.Seat) })],
-        };
-    }
+        Names = NamePage.Of(table, query.NamesOf(Name)),
+        Members = [.. Members.Select(member => member with { NameCount = table.CountOf(member.Seat) })],
+    };
 
     private static GroupChangeRow ToRow(GroupEvent change) =>
         new(DateTimeOffset.FromUnixTimeMilliseconds(change.At), change.Describe(), change.Partitions);

@@ -11,6 +11,9 @@ internal sealed record JobDetails(
     IReadOnlyList<SkipRow> Skips,
     IReadOnlyList<DateTimeOffset> PendingReruns)
 {
+    /// <summary>The ticks that the present pause has skipped so far. They join the other skips when it ends.</summary>
+    public SkipRow? PausedTicks { get; init; }
+
     public static JobDetails Of(JobRow job, ScheduleState? state)
     {
         if (state is null) return new JobDetails(job, null, [], new Dictionary<SkipReason, long>(), [], []);
@@ -25,7 +28,7 @@ internal sealed record JobDetails(
             [.. (state.Reruns ?? []).Select(rerun => TimeOf(rerun.Tick))]);
     }
 
-    private static SkipRow ToRow(SkippedRange range) =>
+    public static SkipRow ToRow(SkippedRange range) =>
         new(range.Reason, TimeOf(range.First), TimeOf(range.Last), range.Count);
 
     private static DateTimeOffset TimeOf(long instant) => DateTimeOffset.FromUnixTimeMilliseconds(instant);

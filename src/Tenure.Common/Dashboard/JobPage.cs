@@ -1,4 +1,4 @@
-using Tenure.Protocols.Schedules;
+using System.Text.Json.Serialization;
 
 namespace Tenure.Dashboard;
 
@@ -15,44 +15,22 @@ internal sealed record JobPage(int Total, int Found, int Problems, int Running, 
     /// <summary>Whether there are more records than were searched.</summary>
     public bool IsTruncated { get; init; }
 
-    /// <summary>How many of the jobs with a problem are those of tenants.</summary>
-    public int TenantProblems { get; init; }
+    /// <summary>How many jobs have tenants. The other counts have a job for each of those tenants instead.</summary>
+    public int TenantJobs { get; init; }
+
+    /// <summary>What each filter lets pass, by its name.</summary>
+    public IReadOnlyDictionary<string, JobCount> Counts { get; init; } = new Dictionary<string, JobCount>();
+
+    public int TenantProblems => TenantsWithProblems.Count;
+
+    [JsonIgnore]
+    public IReadOnlyList<string> TenantsWithProblems { get; init; } = [];
 
     public int FailedTicks { get; init; }
 
     public IReadOnlyList<JobRow> Rows { get; init; } = [];
-
-    /// <summary>Lists failing jobs first, then those with other problems. Only this page's rows are read.</summary>
-    public static async Task<JobPage> OfAsync<TJob>(
-        IReadOnlyList<TJob> jobs, PageQuery query, Func<TJob, Task<JobRow>> readRow)
-        where TJob : JobListItem
-    {
-        // A colon in the name of a single job does not make it a tenant's.
-        HashSet<string?> sources = [.. jobs.Select(job => job.Summary.Source).OfType<string>()
-            .CountBy(source => source).Where(source => source.Value > 1).Select(source => source.Key)];
-        IGrouping<object, TJob>[] found = [.. jobs
-            .Where(job => job.Passes(query.Filter))
-            .Where(job => query.Matches(job.Summary.Name) || query.Matches(job.Summary.Id) || query.Matches(job.Summary.Error ?? ""))
-            .OrderBy(job => job.Problem != JobProblem.Failing)
-            .ThenBy(job => job.Problem is null)
-            .ThenBy(job => job.Summary.FailedTicks == 0)
-            // Thousands of tenants, named JOB:TENANT, must not push the other jobs to the last page.
-            .ThenBy(job => job.Summary.Name.Contains(':', StringComparison.Ordinal))
-            .ThenBy(job => job.Summary.Name, StringComparer.Ordinal)
-            .GroupBy(job => query.FoldsTenants && IsTenant(job) ? job.Summary.Source! : new object())];
-        return new JobPage(
-            jobs.Count, found.Length, Count(JobFilter.Problems), Count(JobFilter.Running), Count(JobFilter.Paused))
-        {
-            TenantProblems = jobs.Count(job => job.Passes(JobFilter.Problems) && IsTenant(job)),
-            FailedTicks = jobs.Sum(job => job.Summary.FailedTicks),
-            Rows = await Task.WhenAll(found.Skip(query.Offset).Take(query.JobLimit).Select(ReadAsync)),
-        };
-
-        Task<JobRow> ReadAsync(IGrouping<object, TJob> row) =>
-            row.Key is string ? TenantSummary.FoldAsync([.. row], query, readRow) : readRow(row.First());
-
-        bool IsTenant(TJob job) => sources.Contains(job.Summary.Source);
-
-        int Count(JobFilter filter) => jobs.Count(job => job.Passes(filter));
-    }
 }
+
+/// <param name="Jobs">Those without tenants.</param>
+/// <param name="Tenants">Each counts once, in however many jobs it is.</param>
+internal sealed record JobCount(int Jobs, int Tenants);

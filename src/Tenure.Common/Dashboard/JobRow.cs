@@ -1,11 +1,24 @@
+using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Dashboard;
 
-/// <summary>A job as a list shows it. Without a record, it has only its name and its problem.</summary>
+/// <summary>A <see cref="JobSnapshot"/> as JSON. Without a record, it has only its name and its problem.</summary>
 internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
 {
-    /// <summary>More about the problem, or about a conflict or a change of the schedule that is none, for people.</summary>
+    /// <inheritdoc cref="JobSnapshot.Label"/>
+    public string Label { get; init; } = Name;
+
+    /// <inheritdoc cref="JobSnapshot.Source"/>
+    public string? TenantOf { get; init; }
+
+    /// <inheritdoc cref="JobSnapshot.Tenant"/>
+    public string? Tenant { get; init; }
+
+    /// <summary>An action that names it applies only to this state.</summary>
+    public string? Version { get; init; }
+
+    /// <inheritdoc cref="JobSnapshot.Note"/>
     public string? Note { get; init; }
 
     public string? Set { get; init; }
@@ -15,6 +28,9 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
     public string? TimeZone { get; init; }
 
     public bool IsPaused { get; init; }
+
+    /// <summary>Whether a tenant is paused only because its whole job is.</summary>
+    public bool IsPausedWithJob { get; init; }
 
     public bool IsRequested { get; init; }
 
@@ -26,10 +42,10 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
     /// <summary>Whether its next start is late. Unlike the problem, this also holds for a job that nobody declares.</summary>
     public bool IsUnattended { get; init; }
 
-    /// <summary>False if the replica that responds lacks the job's code.</summary>
+    /// <summary>False if no replica that reports has the job's code.</summary>
     public bool IsRegistered { get; init; } = true;
 
-    /// <summary>False if the configuration of the replica that responds switches the job off.</summary>
+    /// <summary>False if the configuration of each replica with its code switches the job off.</summary>
     public bool IsEnabled { get; init; } = true;
 
     /// <summary>The next attempt or tick; null while the job is paused.</summary>
@@ -46,43 +62,39 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
     /// <summary>Null unless the row represents all tenants of a job.</summary>
     public TenantSummary? Tenants { get; init; }
 
-    public static JobRow Of(JobListItem job, ScheduleState? state)
+    public static JobRow Of(JobSnapshot job)
     {
-        JobRow row = new(job.Summary.Name, job.Summary.Id, job.Problem);
-        if (state is null) return row;
+        JobRow row = new(job.Name, job.Id, job.Problem)
+        {
+            Label = job.Label,
+            TenantOf = job.Source,
+            Tenant = job.Tenant,
+            Note = job.Note,
+            Set = job.Set,
+        };
+        if (job.State is not { } state) return row;
         RunRow[] runs = [.. state.Runs.Select(run => RunRow.Of(run, message: null))];
-        JobVerdict verdict = job.Summary.Verdict;
         long? next = state.IsPaused ? null : state.NextStart;
         return row with
         {
-            Note = NoteOf(job, state),
-            Set = state.Set,
+            Version = job.Version,
             Expression = state.Expression,
             TimeZone = state.TimeZone,
             IsPaused = state.IsPaused,
-            IsRequested = state.IsRequested || state.Reruns is { Count: > 0 },
+            IsPausedWithJob = state is { IsPaused: true, SharedPause.IsHeld: true },
+            IsRequested = state.IsRequested || state.OpenReruns.Any(),
             IsRetrying = state.RetryAt is not null,
-            IsRunAbandoned = verdict.IsRunAbandoned,
-            IsUnattended = verdict.IsUnattended,
+            IsRunAbandoned = job.Verdict.IsRunAbandoned,
+            IsUnattended = job.Verdict.IsUnattended,
             Next = next is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(next.Value),
             FailedTicks = [.. (state.FailedTicks ?? []).Select(DateTimeOffset.FromUnixTimeMilliseconds)],
             Last = runs.FirstOrDefault(),
-            Timeline = [.. runs.Select(run => new TimelineBar(run.Started, run.Milliseconds, run.Result))],
+            Timeline = [.. runs.Select(run => new TimelineBar(run.Started, run.Milliseconds, run.Result, run.IsCancelled))],
         };
     }
-
-    private static string? NoteOf(JobListItem job, ScheduleState state) => (job.Problem, job.Summary.Verdict) switch
-    {
-        (JobProblem.Overdue, { Lateness.Explanation: { } cause }) => $"the job is overdue, because {cause}",
-        (null or JobProblem.Conflict, { HasRival: true }) when state.Rival is { } rival =>
-            $"'{rival.Runner}' has the schedule '{rival.Expression}' ({rival.TimeZone})",
-        (null, _) when state.DroppedTick is not null => "the new schedule has left a period without a tick; run the skipped one to make up",
-        (null, _) when state.RepeatedTick is not null => "the new schedule's next tick repeats a period; an atomic job skips it",
-        _ => null,
-    };
 }
 
-internal sealed record TimelineBar(DateTimeOffset Started, long? Milliseconds, RunStatus Result);
+internal sealed record TimelineBar(DateTimeOffset Started, long? Milliseconds, RunStatus Result, bool IsCancelled);
 
 internal sealed record RunRow(
     DateTimeOffset Started,

@@ -15,7 +15,7 @@ internal sealed class PageFile
     private PageFile(string source)
     {
         string[] scripts =
-            ["common", "jobs", "output", "groups", "names", "elections", "replicas", "actions", "repair", source, "dashboard"];
+            ["common", "jobs", "details", "output", "groups", "names", "elections", "replicas", "actions", "repair", source, "dashboard"];
         string script = string.Join('\n', scripts.Select(name => Read($"{name}.js")));
         string style = Read("dashboard.css");
         Html = Read("dashboard.html")

@@ -24,6 +24,9 @@ internal sealed record PageQuery(
     /// <summary>Whether the tenants of a job share one row.</summary>
     public bool FoldsTenants { get; private init; }
 
+    /// <summary>Whether a job with tenants has a row, although they have their own.</summary>
+    public bool ListsTenantJobs { get; private init; }
+
     /// <summary>The jobs whose row also lists tenants without a problem.</summary>
     public IReadOnlyList<string> Unfolded { get; private init; } = [];
 
@@ -45,6 +48,7 @@ internal sealed record PageQuery(
             Math.Clamp(Number("jobLimit") ?? limit, 1, MaxLimit))
         {
             FoldsTenants = Text("fold") == "true",
+            ListsTenantJobs = Text("tenantJobs") == "true",
             Unfolded = [.. valuesOf("unfold").OfType<string>().Take(MaxOpen)],
             Group = Text("group"),
             Names = new NameQuery(

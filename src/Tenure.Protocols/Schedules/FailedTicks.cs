@@ -51,11 +51,15 @@ internal static class FailedTicks
     }
 
     /// <summary>The runs that have ended so far also stop making the job fail.</summary>
-    public static ScheduleState Dismiss(ScheduleState state)
+    /// <param name="state">The job's record.</param>
+    /// <param name="upTo">Later ticks stay listed.</param>
+    /// <param name="unseenRuns">So many of the newest runs still count.</param>
+    public static ScheduleState Dismiss(ScheduleState state, long upTo = long.MaxValue, int unseenRuns = 0)
     {
-        RunState? newest = state.Runs.FirstOrDefault(run => run.Status != RunStatus.Running);
+        RunState? newest = state.Runs.Skip(unseenRuns).FirstOrDefault(run => run.Status != RunStatus.Running);
         RunState[] runs = [.. state.Runs.Select(run => run == newest ? run with { IsDismissed = true } : run)];
-        return LostEffects.Dismiss(state, state.Lost?.Ticks ?? []) with { FailedTicks = null, Runs = runs };
+        state = LostEffects.Dismiss(state, state.Lost?.Ticks ?? []) with { Runs = runs };
+        return With(state, (state.FailedTicks ?? []).Where(tick => tick > upTo));
     }
 
     private static HashSet<long> FailedOrOpen(ScheduleState state)

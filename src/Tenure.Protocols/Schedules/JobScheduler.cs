@@ -43,6 +43,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             NextDelay = next is null ? 0 : plan.JitterOf(next.Value),
             Uncounted = plan.Set is not null && remembered is null ? new UncountedSpan(After: 0, cursor) : null,
             PauseVersion = remembered is null ? 0 : remembered.PauseVersion,
+            SharedPause = remembered?.SharedPause,
             Commits = remembered?.Commits,
             Lost = remembered?.Lost is { } lost ? lost with { IsRequested = false } : null,
             EarlyTicks = remembered?.EarlyTicks,
@@ -228,7 +229,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
 
         // Reruns and planned ticks take turns, so that neither can starve the other.
         bool isTicksTurn = due is not null && state.Last is { IsRerun: true };
-        if (!isTicksTurn && state.Reruns?.FirstOrDefault(waiting => waiting.IsDue(now)) is { } rerun)
+        if (!isTicksTurn && state.OpenReruns.FirstOrDefault(waiting => waiting.IsDue(now)) is { } rerun)
             return StartRerun(state, rerun, now);
         if (due is not null) return StartOrSkip(state, due.Value, now);
         if (!state.IsRequested) return Idle(state, now);

@@ -206,9 +206,12 @@ internal readonly record struct JobVerdict
         bool isRepeated = running?.Attempt > 1 || repetition - (failed.Ended ?? failed.Started) <= grace;
         return failures.Length >= MaxFailures || !isRepeated;
 
-        // A planned stop is no failure, as long as its tick starts again.
-        bool Counts(RunState run) =>
-            run.Status != RunStatus.Running && !state.IsBackfill(run) && (!run.IsStopped || run.IsCancelled);
+        // A planned stop is no failure, because its tick starts again.
+        bool Counts(RunState run) => run.Status != RunStatus.Running && !state.IsBackfill(run) && !run.IsStopped && !IsGivenUp(run);
+
+        // An operator who has cancelled a tick needs no reminder of its attempts. A cancelled rerun leaves the first failure.
+        bool IsGivenUp(RunState run) => run.Status != RunStatus.Succeeded && state.Runs.Any(last =>
+            last.IsCancelled && (last.Tick, last.IsRerun) == (run.Tick, run.IsRerun) && last.Started >= run.Started);
     }
 }
 

@@ -31,7 +31,8 @@ internal static class Pauses
 
         // Each operator has another clock.
         IEnumerable<PauseSpan> spans = Of(state).Select(span => span.To is null ? new(Math.Min(span.From, now), now) : span);
-        state = state with { PauseVersion = NextVersion(state, now) };
+        SharedPause? shared = state.SharedPause is { IsHeld: true } held ? held with { IsHeld = false } : state.SharedPause;
+        state = state with { PauseVersion = NextVersion(state, now), SharedPause = shared };
         return state with { IsPaused = false, ResumedAt = now, Pauses = [.. spans.OrderBy(span => span.From)] };
     }
 

@@ -19,7 +19,7 @@ internal static class RunRequests
         if (HasRerun(state, tick) || IsRetried(state, tick)) return null;
         if (state.Last is { Status: RunStatus.Running } last && last.Tick == tick) return "it is still running";
         if (state.IsRetryPaused)
-            return "the pause holds back the retry of another tick; cancel that, or resume the job";
+            return "the pause holds back the retry of another tick; start that first with a run now, or resume the job";
         return state.Reruns?.Count >= MaxReruns ? $"{MaxReruns} ticks already wait to be run again" : null;
     }
 
@@ -27,6 +27,8 @@ internal static class RunRequests
     public static ScheduleState RunAgain(ScheduleState state, long tick, long now)
     {
         if (IsRetried(state, tick)) return state.Request();
+        bool isHeldBack = IsQueued(state, tick) && !state.OpenReruns.Any(rerun => rerun.Tick == tick);
+        if (isHeldBack) state = WithoutRerun(state, tick);
         if (HasRerun(state, tick)) return state;
 
         // A lost tick can lie beyond the cursor of a restored record.

@@ -96,7 +96,7 @@ internal static class ScheduleFormat
         && IsName(state.Set) && IsName(state.Name) && (state.Rival is null || IsValid(state.Rival)) && HasValidRecovery(state);
 
     private static bool HasValidRecovery(ScheduleState state) =>
-        IsInstant(state.PauseVersion) && state.SkippedEarly is >= 0 and <= Skips.MaxCount
+        IsInstant(state.PauseVersion) && IsInstant(state.SharedPause?.Version) && state.SkippedEarly is >= 0 and <= Skips.MaxCount
         && state is { Commits: not [], Lost: not { Ticks: [] } }
         && IsList(state.Commits, LostEffects.MaxMarks, mark => mark is not null && IsInstant(mark.Tick) && IsInstant(mark.UnrecordedAfter))
         && IsList(state.Lost?.Ticks, LostEffects.MaxTicks, tick => IsInstant(tick))

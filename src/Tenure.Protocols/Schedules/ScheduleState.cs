@@ -113,6 +113,10 @@ internal sealed record ScheduleState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long? PauseVersion { get; init; }
 
+    /// <summary>Null unless it is a tenant's job whose whole job has been paused, or that has had a pause of its own.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public SharedPause? SharedPause { get; init; }
+
     /// <summary>How far the job has committed in each database, the last used first: see <see cref="LostEffects"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<CommitMark>? Commits { get; init; }
@@ -146,7 +150,11 @@ internal sealed record ScheduleState(
 
     /// <summary>Whether a pause holds back a retry, and with it all reruns.</summary>
     [JsonIgnore]
-    public bool IsRetryPaused => RetryAt is not null && IsPaused && !IsRequested && Last is { IsManual: false };
+    public bool IsRetryPaused => RetryAt is not null && IsPaused && !IsRequested;
+
+    /// <summary>The reruns that can start. A pause holds back their retries, as it does those of other ticks.</summary>
+    [JsonIgnore]
+    public IEnumerable<RerunState> OpenReruns => (Reruns ?? []).Where(rerun => !IsPaused || rerun.Attempt == 1);
 
     /// <summary>When the next attempt, rerun or tick is due; null if none comes, or a pause holds it back.</summary>
     [JsonIgnore]
@@ -156,7 +164,7 @@ internal sealed record ScheduleState(
         {
             if (RetryAt is not null) return IsRetryPaused ? null : RetryAt;
             long? tick = IsPaused ? null : Next + NextDelay;
-            return Reruns is null ? tick : Reruns.Select(rerun => (long?)rerun.DueAt).Append(tick).Min();
+            return Reruns is null ? tick : OpenReruns.Select(rerun => (long?)rerun.DueAt).Append(tick).Min();
         }
     }
 
@@ -188,6 +196,7 @@ internal sealed record ScheduleState(
             Backlog = Backlog,
             Pauses = Pauses,
             PauseVersion = PauseVersion,
+            SharedPause = SharedPause,
             EarlyTicks = EarlyTicks,
             IsRemoved = true,
             RemovedAt = RemovedAt,
@@ -212,6 +221,13 @@ internal sealed record ScheduleState(
     public bool IsBackfill(RunState run) =>
         run.IsRerun && run.Tick < Runs.FirstOrDefault(other => !other.IsRerun
         && other.Status != RunStatus.Running)?.Tick;
+
+    /// <summary>Keeps only the runs that a <see cref="JobVerdict"/> depends on, for a reader of thousands of records.</summary>
+    public ScheduleState WithNewestRuns()
+    {
+        int needed = Runs.TakeWhile(run => run.IsRerun || run.Status != RunStatus.Succeeded).Count() + 1;
+        return needed < Runs.Count ? this with { Runs = [.. Runs.Take(needed)] } : this;
+    }
 
     public ScheduleState WithLast(RunState run) => this with { Runs = [run, .. Runs.Skip(1)] };
 

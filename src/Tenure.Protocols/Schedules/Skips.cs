@@ -30,12 +30,8 @@ internal static class Skips
     }
 
     /// <summary>Returns null if there is no tick between the cursor and the instant.</summary>
-    public static SkippedRange? RangeOf(SchedulePlan plan, ScheduleState state, long upTo, SkipReason reason)
-    {
-        TickSequence ticks = plan.TicksOf(state);
-        if (ticks.NextAfter(state.Cursor) is not { } first || first > upTo) return null;
-        return new(reason, first, ticks.Latest(state.Cursor, upTo), ticks.Between(state.Cursor, upTo).Count());
-    }
+    public static SkippedRange? RangeOf(SchedulePlan plan, ScheduleState state, long upTo, SkipReason reason) =>
+        SkippedRange.Of(plan.TicksOf(state), state.Cursor, upTo, reason);
 
     public static ScheduleState Add(ScheduleState state, SkippedRange range)
     {
@@ -66,6 +62,12 @@ internal sealed record SkippedRange(SkipReason Reason, long First, long Last, in
     /// <summary>Only in the stored form, where it stands for <see cref="SkipReason.RanEarly"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsEarly { get; init; }
+
+    /// <summary>Returns null if there is no tick between the instants.</summary>
+    public static SkippedRange? Of(TickSequence ticks, long after, long upTo, SkipReason reason) =>
+        ticks.NextAfter(after) is { } first && first <= upTo
+            ? new(reason, first, ticks.Latest(after, upTo), ticks.Between(after, upTo).Count())
+            : null;
 }
 
 /// <summary>The names are stored. The numbers are those of the library's public <c>TickSkipReason</c>.</summary>

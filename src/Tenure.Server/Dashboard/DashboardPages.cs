@@ -57,9 +57,9 @@ internal sealed class DashboardPages : IAsyncDisposable
         return http.RespondAsync(StatusCodes.Status200OK, PageFile.ContentType, PageFile.Cluster.Html);
     }
 
-    private Task JobAsync(HttpContext http) => _view.FindJob($"{http.Request.Query["name"]}") is { } job
+    private async Task JobAsync(HttpContext http) => await (await _view.FindJobAsync($"{http.Request.Query["name"]}") is { } job
         ? RespondAsync(http, JsonSerializer.Serialize(job, DashboardJson.Default.JobDetails))
-        : RespondAsync(http, """{"detail":"This member shows no such job."}""", StatusCodes.Status404NotFound);
+        : RespondAsync(http, """{"detail":"This member shows no such job."}""", StatusCodes.Status404NotFound));
 
     private async Task StateAsync(HttpContext http)
     {

@@ -21,7 +21,8 @@ internal sealed class DashboardView(ClusterNode node, StoreWatch store, ClusterR
     /// <summary>Null if users are enabled. Until a quorum has responded, this member may not know that they were.</summary>
     private StoreRoot? OpenRoot => store.Since is not null && node.Root is { Access.IsEnabled: false } open ? open : null;
 
-    public JobDetails? FindJob(string name) => OpenRoot is { } root ? _jobs.Find(root, name, time.GetUtcNow()) : null;
+    public async Task<JobDetails?> FindJobAsync(string name) =>
+        OpenRoot is { } root ? await _jobs.FindAsync(root, name, time.GetUtcNow()) : null;
 
     public async ValueTask<DashboardState> GetAsync(PageQuery query)
     {

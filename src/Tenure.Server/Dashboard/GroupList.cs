@@ -62,7 +62,7 @@ internal sealed class GroupList
             }
         }
 
-        return row.WithNames(state, members, query);
+        return row.WithNames(NameTable.Merge(state, members, row.HasLease), query);
     }
 
     /// <summary>Returns nothing if the record is missing, or if the page's user may not read it.</summary>

@@ -1,5 +1,6 @@
 using System.Text;
 using Tenure.Dashboard;
+using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 using Tenure.Store;
 
@@ -14,35 +15,43 @@ internal sealed class JobList
     /// <summary>The keys of other elections can lie below a job's name, so only this many are searched for its leader.</summary>
     private const int MaxCandidateKeys = 200;
 
-    private readonly RecordIndex<Digest?> _digests = new(ScheduleFormat.Key, Summarize);
+    private readonly RecordIndex<JobSnapshot?> _summaries = new(ScheduleFormat.Key, Summarize);
 
     /// <summary>Returns the jobs that match the query, and the elections of all jobs that need no leader while idle.</summary>
     public async Task<(JobPage Page, HashSet<string> OnDemand)> ReadAsync(StoreRoot root, PageQuery query, DateTimeOffset now)
     {
-        var (records, isTruncated) = _digests.Read(root);
-        JobPage page = await JobPage.OfAsync([.. Jobs(root, records, now)], query, job => Task.FromResult(job.ToRow()));
-        HashSet<string> onDemand = [.. records.Where(record => record.Summary is null or { IsInSet: true }).Select(record => record.Name)];
+        var (records, isTruncated) = _summaries.Read(root);
+        JobPage page = await DirectoryOf(root, records, now).PageAsync(query);
+        HashSet<string> onDemand = [.. records.Where(record => record.Summary is null or { Set: not null }).Select(record => record.Name)];
         return (page with { IsTruncated = isTruncated }, onDemand);
     }
 
     /// <summary>Returns null if there is no such job. Error messages are left out, because the page has no login.</summary>
-    public JobDetails? Find(StoreRoot root, string name, DateTimeOffset now)
+    public async Task<JobDetails?> FindAsync(StoreRoot root, string name, DateTimeOffset now)
     {
-        StoredJob? job = Jobs(root, _digests.Read(root).Records, now).FirstOrDefault(job => job.Summary.HasName(name));
-        return job is null ? null : JobDetails.Of(job.ToRow(), job.ReadState());
+        var records = _summaries.Read(root).Records;
+        JobDirectory jobs = DirectoryOf(root, records, now);
+        if (jobs.Find(name, set: null) is not [var job, ..]) return null;
+        if (job.HasTenants) return await jobs.DetailsOfWholeAsync(job);
+        ScheduleState? state = ScheduleFormat.ReadStored(records.First(record => record.Name == job.Id).Value.Span);
+        return JobDetails.Of(JobRow.Of(job with { State = state }), state);
     }
 
-    private static IEnumerable<StoredJob> Jobs(
-        StoreRoot root, List<(string Name, Bytes Value, Digest? Summary)> records, DateTimeOffset now)
+    private static JobDirectory DirectoryOf(
+        StoreRoot root, List<(string Name, Bytes Value, JobSnapshot? Summary)> records, DateTimeOffset now)
     {
-        foreach ((string election, Bytes value, Digest? digest) in records)
+        JobSnapshot[] stored = [.. records.Select(record => record.Summary).OfType<JobSnapshot>()];
+        HashSet<string> sources = [.. JobDirectory.GuessSources(stored.Select(job => job.Name))];
+        JobSnapshot[] jobs = [.. stored.Select(AsOfNow)];
+        JobSnapshot[] wholes = [.. jobs.Where(job => job.Source is not null).DistinctBy(job => (job.Set, job.Source))
+            .Select(job => JobSnapshot.Of(job.Source!, state: null) with { Set = job.Set, HasTenants = true })];
+        Dictionary<string, Bytes> values = records.ToDictionary(record => record.Name, record => record.Value);
+        return new(jobs, wholes, job => Task.FromResult(JobRow.Of(job with { State = ScheduleFormat.ReadStored(values[job.Id].Span) })));
+
+        JobSnapshot AsOfNow(JobSnapshot job) => job.At(now).WithLeader(job.Verdict.IsRunning ? LeaderOf(root, job.Id) : null) with
         {
-            if (digest is null) continue;
-            JobVerdict verdict = digest.Job.Verdict.At(now.ToUnixTimeMilliseconds());
-            if (verdict.IsRunning) verdict = verdict with { Leader = LeaderOf(root, election) };
-            JobProblem? problem = digest.IsReadable ? verdict.Problem : JobProblem.Unreadable;
-            yield return new StoredJob(digest.Job with { Verdict = verdict }, problem, value);
-        }
+            Source = JobDirectory.SourceOf(job.Id, job.State, sources.Contains),
+        };
     }
 
     /// <summary>Uses the same revision as the records, so that a run that has just ended never seems abandoned.</summary>
@@ -57,22 +66,10 @@ internal sealed class JobList
     }
 
     /// <summary>Returns null for a removed job, and for a record that is only another name of a job.</summary>
-    private static Digest? Summarize(string election, Bytes value)
+    private static JobSnapshot? Summarize(string election, Bytes value) => ScheduleFormat.ReadStored(value.Span) switch
     {
-        ScheduleState? state = ScheduleFormat.ReadStored(value.Span);
-        if (state is { IsRemoved: true } or { AliasOf: not null }) return null;
-
-        // Each request moves the verdict to its own time.
-        JobVerdict verdict = JobVerdict.Of(state, now: 0, JobVerdict.MinGrace);
-        return new Digest(JobSummary.Of(election, state, verdict), state is not null, state?.Set is not null);
-    }
-
-    private sealed record Digest(JobSummary Job, bool IsReadable, bool IsInSet);
-
-    private sealed record StoredJob(JobSummary Summary, JobProblem? Problem, Bytes Value) : JobListItem(Summary, Problem)
-    {
-        public ScheduleState? ReadState() => ScheduleFormat.ReadStored(Value.Span);
-
-        public JobRow ToRow() => JobRow.Of(this, ReadState());
-    }
+        null => JobSnapshot.Unknown(election, JobProblem.Unreadable, "its record is damaged, or from a later version"),
+        { IsRemoved: true } or { AliasOf: not null } => null,
+        var state => JobSnapshot.Of(election, state) with { State = state.WithNewestRuns() },
+    };
 }

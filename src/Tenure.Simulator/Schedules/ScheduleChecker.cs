@@ -211,8 +211,7 @@ internal sealed class ScheduleChecker
             return;
         }
 
-        if (before.IsPaused && !before.IsRequested && !(run.IsManual && run.Attempt > 1))
-            _world.Report("operator", $"{tick} starts although the job is paused");
+        if (before.IsPaused && !before.IsRequested) _world.Report("operator", $"{tick} starts although the job is paused");
         if (run.Attempt > 1) return;
 
         if (run.Tick <= before.Cursor || run.Tick <= before.Last?.Tick || run.Tick > State!.Cursor)

@@ -7,15 +7,17 @@ namespace Tenure;
 /// <summary>A job as its record shows it. It is the same on every replica.</summary>
 public sealed class JobStatus
 {
-    internal JobStatus(string job, ScheduleState state)
+    internal JobStatus(JobSnapshot job)
     {
-        State = state;
-        Election = job;
-        Runs = [.. state.Runs.Select(run => new JobRun(job, run))];
+        Snapshot = job;
+        Runs = [.. State.Runs.Select(run => new JobRun(job.Id, run))];
     }
 
     /// <summary>The job's newest name.</summary>
-    public string Name => State.Name ?? Election;
+    public string Name => Snapshot.Name;
+
+    /// <summary>Stands for this state in <see cref="ScheduledJob.IfUnchanged"/>. A form or a script can keep it.</summary>
+    public string Version => Snapshot.Version!;
 
     /// <summary>The schedule of the present or last leader.</summary>
     public string Expression => State.Expression;
@@ -69,10 +71,12 @@ public sealed class JobStatus
     /// <summary>The last 20 runs, the newest first. Each attempt is a run.</summary>
     public IReadOnlyList<JobRun> Runs { get; }
 
-    internal ScheduleState State { get; }
+    internal JobSnapshot Snapshot { get; }
+
+    internal ScheduleState State => Snapshot.State!;
 
     /// <summary>The name of the job's election, which a rename does not change.</summary>
-    internal string Election { get; }
+    internal string Election => Snapshot.Id;
 
     /// <summary>Until a leader has seen the end of a pause, the record still has the first tick of the pause.</summary>
     private long? First =>
@@ -91,6 +95,14 @@ public sealed class JobStatus
 
     internal static DateTimeOffset? InstantOf(long? instant) =>
         instant is { } known ? DateTimeOffset.FromUnixTimeMilliseconds(known) : null;
+
+    /// <summary>Returns the ticks that the present pause has skipped so far. The record lists them only when it ends.</summary>
+    internal SkippedRange? SkippedByPause(DateTimeOffset now)
+    {
+        if (!IsPaused || Snapshot.HasTenants || Timetable.OfStored(Expression, TimeZone) is not { } ticks) return null;
+        long began = Math.Max(State.Cursor, Pauses.Of(State).First(pause => pause.To is null).From);
+        return SkippedRange.Of(new(ticks.NextAfter), began, now.ToUnixTimeMilliseconds(), SkipReason.Paused);
+    }
 
     /// <summary>Whether the schedule has this tick, or the last change has skipped it.</summary>
     internal bool HasTick(long instant)

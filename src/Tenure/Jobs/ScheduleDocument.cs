@@ -4,8 +4,8 @@ using Tenure.Records;
 namespace Tenure.Jobs;
 
 /// <summary>A job's record at the service of its election. Its state is null until a replica has led the job.</summary>
-internal sealed class ScheduleDocument(ILeaderElection election)
-    : Document<ScheduleState?>(election.OpenRecord(ScheduleFormat.Key))
+internal sealed class ScheduleDocument(ILeaderElection election, string key = ScheduleFormat.Key)
+    : Document<ScheduleState?>(election.OpenRecord(key))
 {
     protected override ScheduleState? Missing => null;
 

@@ -6,18 +6,22 @@ namespace Tenure;
 
 /// <summary>
 /// Shows and controls a job, from any process that can reach its election. The container offers each job without tenants
-/// with its name as the key, and also without a key if there is only one.
+/// with its name as the key, and also without a key if there is only one. Under the name of a tenant job, it pauses and resumes all
+/// tenants.
 /// </summary>
 /// <remarks>
 /// The methods throw <see cref="LeaderElectionException"/> if the service cannot be reached. Those that change the job
 /// also throw it if no replica has stored the job yet, unless this host has registered it. One call has at most one effect, even
-/// if a response is lost. If the outcome is unknown, the exception says so: check the status before you repeat the call.
+/// if a response is lost. If the outcome is unknown, the exception says so: check the status before you repeat the call,
+/// or use <see cref="IfUnchanged"/>.
 /// </remarks>
 public sealed class ScheduledJob
 {
     private readonly ILeaderElection _owner;
     private readonly TimeProvider _clock;
     private readonly JobSet? _set;
+    private readonly JobVersion? _expected;
+    private readonly bool _isWhole;
 
     /// <summary>Opens the job of an election. It sends nothing yet, and needs no campaign.</summary>
     /// <param name="election">The job's election.</param>
@@ -43,6 +47,14 @@ public sealed class ScheduledJob
         _clock = clock;
         _set = set;
     }
+
+    private ScheduledJob(ScheduledJob job, JobVersion? expected, bool isWhole)
+    {
+        (Name, _owner, _clock, _set) = (job.Name, job._owner, job._clock, job._set);
+        (_expected, _isWhole) = (expected, isWhole);
+    }
+
+    private delegate string? Check(JobVersion expected, ScheduleState state);
 
     /// <summary>The name with which the job was opened. It is that of its election, unless the job was renamed.</summary>
     public string Name { get; }
@@ -78,12 +90,29 @@ public sealed class ScheduledJob
     public Task RefreshAsync(CancellationToken cancellationToken = default) => _set?.RefreshJobAsync(Name, cancellationToken)
         ?? throw new InvalidOperationException($"Job '{Name}': to refresh its schedule, open it with JobSet.GetJob.");
 
+    /// <summary>
+    /// Returns this job with actions that apply only to the state that you have seen. If the tick, the run, the failures or the pause
+    /// that an action is about have changed since, it throws <see cref="JobChangedException"/>. The check is part of the write, so of
+    /// two equal calls, only one takes effect.
+    /// </summary>
+    /// <param name="version">The <see cref="JobStatus.Version"/> of that state.</param>
+    /// <exception cref="ArgumentException">The text is not a version.</exception>
+    public ScheduledJob IfUnchanged(string version)
+    {
+        ArgumentNullException.ThrowIfNull(version);
+        JobVersion expected = JobVersion.Parse(version.Trim())
+            ?? throw new ArgumentException("The expected state is not a job's version; copy that from its status.", nameof(version));
+        return new(this, expected, _isWhole);
+    }
+
     /// <summary>Returns the next tick and the last runs, or null if the job is not stored yet, or was removed.</summary>
     public async Task<JobStatus?> GetStatusAsync(CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        using JobHandle job = await ReadAsync(cancellationToken);
-        return job.State is { IsRemoved: false } state ? new JobStatus(job.Name, state) : null;
+        using JobHandle job = await OpenAsync(formerName: null, cancellationToken);
+        if (job.State is not { IsRemoved: false } state) return null;
+        if (job.IsWhole) return new JobStatus(JobSnapshot.Of(Name, state) with { HasTenants = true });
+        return new JobStatus(JobListing.Follow(JobSnapshot.Of(job.Name, state), await ReadWholeAsync(job, cancellationToken)));
     }
 
     /// <summary>
@@ -104,7 +133,7 @@ public sealed class ScheduledJob
     /// run. The next start satisfies all requests so far; if a failed tick waits for its next attempt, that one starts.
     /// </summary>
     public Task RunNowAsync(CancellationToken cancellationToken = default) =>
-        ChangeAsync(state => state.Request(), ActionTraces.OfRequest, cancellationToken);
+        ChangeAsync(state => state.Request(), (seen, state) => seen.CheckRequest(state), ActionTraces.OfRequest, cancellationToken);
 
     /// <inheritdoc cref="RunAgainAsync(DateTimeOffset, CancellationToken)"/>
     public Task RunAgainAsync(Tick tick, CancellationToken cancellationToken = default)
@@ -125,11 +154,13 @@ public sealed class ScheduledJob
         // The history also has requested ticks, and those of former schedules.
         bool isKnown = (await GetStatusAsync(cancellationToken))?.HasTick(instant) == true
             || (await GetHistoryAsync(cancellationToken)).Any(run => run.Tick.Time == tick);
-        await ChangeAsync(Request, ActionTraces.OfRerun(instant), cancellationToken);
+        await ChangeAsync(Request, (seen, state) => seen.CheckRerun(state, instant), ActionTraces.OfRerun(instant), cancellationToken);
 
         ScheduleState Request(ScheduleState state)
         {
-            if (RunRequests.RerunProblem(state, instant, isKnown) is not { } problem)
+            // This call may be the first to store the job.
+            bool isTick = isKnown || new JobStatus(JobSnapshot.Of(Name, state)).HasTick(instant);
+            if (RunRequests.RerunProblem(state, instant, isTick) is not { } problem)
                 return RunRequests.RunAgain(state, instant, Now);
             throw new LeaderElectionException(
                 $"Job '{Name}': cannot run {Tick.Format(tick)} again: {problem}", isTransient: false);
@@ -146,7 +177,8 @@ public sealed class ScheduledJob
         CallerContext.Leave();
         long? tick = null;
         bool isCancelled = false;
-        await ChangeAsync(Cancel, (before, after) => ActionTraces.OfCancellation(tick!.Value, before, after), cancellationToken);
+        ActionTrace trace = (before, after) => ActionTraces.OfCancellation(tick!.Value, before, after);
+        await ChangeAsync(Cancel, (seen, state) => seen.CheckCancellation(state), trace, cancellationToken);
         return isCancelled;
 
         ScheduleState Cancel(ScheduleState state)
@@ -163,18 +195,29 @@ public sealed class ScheduledJob
 
     /// <summary>
     /// Empties <see cref="JobStatus.FailedTicks"/> and <see cref="JobStatus.LostTicks"/>, and ends the health check's report of the
-    /// failures so far. The history stays.
+    /// failures so far. The history stays. After <see cref="IfUnchanged"/>, later failures stay too.
     /// </summary>
-    public Task DismissFailuresAsync(CancellationToken cancellationToken = default) =>
-        ChangeAsync(FailedTicks.Dismiss, ActionTraces.OfDismissal, cancellationToken);
+    public Task DismissFailuresAsync(CancellationToken cancellationToken = default) => ChangeAsync(
+        state => _expected?.Dismiss(state) ?? FailedTicks.Dismiss(state),
+        (seen, state) => seen.CheckDismissal(state),
+        _expected is null ? ActionTraces.OfDismissal : (_, after) => _expected.CheckDismissal(after) is null ? false : null,
+        cancellationToken);
 
-    /// <summary>Suspends the planned ticks on all replicas, also over restarts. A run in progress goes on.</summary>
-    public Task PauseAsync(CancellationToken cancellationToken = default) =>
-        ChangeAsync(state => state.Pause(Now), ActionTraces.OfPauseOrResumption, cancellationToken);
+    /// <summary>
+    /// Suspends the planned ticks and all retries on all replicas, also over restarts. A run in progress goes on. The pause of a whole
+    /// tenant job also covers the tenants that come later.
+    /// </summary>
+    public Task PauseAsync(CancellationToken cancellationToken = default) => ChangePauseAsync(
+        (state, whole) => whole is null ? state.Pause(Now) : SharedPause.PauseAlone(state, whole, Now), cancellationToken);
 
-    /// <summary>Ends a pause. The ticks that were planned during it are skipped, and those from before it are late.</summary>
-    public Task ResumeAsync(CancellationToken cancellationToken = default) =>
-        ChangeAsync(state => state.Resume(Now), ActionTraces.OfPauseOrResumption, cancellationToken);
+    /// <summary>
+    /// Ends a pause. The ticks that were planned during it are skipped, and those from before it are late. When a whole tenant job
+    /// resumes, a tenant with a pause of its own stays paused.
+    /// </summary>
+    /// <exception cref="LeaderElectionException">It is one tenant's job, and the whole job is paused.</exception>
+    public Task ResumeAsync(CancellationToken cancellationToken = default) => ChangePauseAsync(
+        (state, whole) => whole?.IsPaused == true ? throw Refusal("is paused with all tenants; resume the whole job") : state.Resume(Now),
+        cancellationToken);
 
     /// <summary>
     /// Counts the ticks from now again, after a clock that was ahead has started ticks of the future. Those ticks will
@@ -183,7 +226,8 @@ public sealed class ScheduledJob
     public Task ResetAsync(CancellationToken cancellationToken = default)
     {
         TimeProvider clock = JobHandle.CandidateOf(_owner)?.Clock.Checked(_clock) ?? _clock;
-        return ChangeAsync(state => state.Reset(Timetable.LatestNow(clock)), trace: null, cancellationToken);
+        return ChangeAsync(
+            state => state.Reset(Timetable.LatestNow(clock)), (seen, state) => seen.CheckRuns(state), trace: null, cancellationToken);
     }
 
     /// <summary>
@@ -197,8 +241,9 @@ public sealed class ScheduledJob
         CallerContext.Leave();
         FencingToken.ThrowIfNotName(newName, nameof(newName));
         // An alias cannot be taken back, so none is written for a job that does not exist.
-        await ChangeAsync(state => state.HasFixedName ? throw FixedName() : state, trace: null, cancellationToken);
+        await ChangeAsync(state => state.HasFixedName ? throw FixedName() : state, CheckSettings, trace: null, cancellationToken);
         using JobHandle job = await JobAlias.OpenAsync(_owner, newName, formerName: Name, cancellationToken);
+        job.Condition = ConditionOf(CheckSettings, await ReadWholeAsync(job, cancellationToken));
         await job.ChangeAsync(state => state?.Rename(newName), cancellationToken);
     }
 
@@ -227,20 +272,18 @@ public sealed class ScheduledJob
             throw new LeaderElectionException($"Job '{Name}' is already removed, and has no history left", isTransient: false);
     }
 
-    /// <summary>As <see cref="GetStatusAsync"/>, for a view that must tell a run in progress from an abandoned one.</summary>
-    internal async Task<JobSnapshot> GetSnapshotAsync(CancellationToken cancellationToken)
-    {
-        using JobHandle job = await ReadAsync(cancellationToken);
-        KnownLeader? leader = await job.ReadLeaderOfRunAsync(cancellationToken);
-        return new(job.State is { IsRemoved: false } state ? state : null, leader);
-    }
+    /// <summary>For a caller that knows the name to be that of a job with tenants.</summary>
+    internal ScheduledJob AsWhole() => new(this, _expected, isWhole: true);
+
+    private static string? CheckSettings(JobVersion seen, ScheduleState state) => seen.CheckSettings(state);
 
     private async Task<RemovalResult> TryRemoveAsync(CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         if (IsDeclared) throw InUse("this application has registered it");
         using JobHandle job = await ReadAsync(cancellationToken);
-        if (job.State is null) throw NotFound();
+        if (job.State is null) throw await WholeJob.FindAsync(_owner, Name, cancellationToken) is null ? NotFound() : OnlyPauses();
+        ConditionOf((seen, state) => seen.CheckRuns(state), whole: null)?.Invoke(job.State);
         if (await job.GetLivingLeaderAsync(cancellationToken) is { } leader) throw InUse($"'{leader.CandidateId}' leads it");
 
         await job.CheckClockAsync(cancellationToken);
@@ -250,16 +293,50 @@ public sealed class ScheduledJob
     private Task<JobHandle> ReadAsync(CancellationToken cancellationToken) =>
         JobAlias.OpenAsync(_owner, Name, formerName: null, cancellationToken);
 
-    private async Task ChangeAsync(Func<ScheduleState, ScheduleState> change, ActionTrace? trace, CancellationToken cancellationToken)
+    /// <summary>Reads the job's record, or that of all its tenants.</summary>
+    private async Task<JobHandle> OpenAsync(string? formerName, CancellationToken cancellationToken)
+    {
+        if (!_isWhole && _set?.FindTenantJob(Name) is null)
+        {
+            JobHandle job = await JobAlias.OpenAsync(_owner, Name, formerName, cancellationToken);
+            if (job.State is { IsRemoved: false } || IsDeclared) return job;
+            job.Dispose();
+            if (await WholeJob.FindAsync(_owner, Name, cancellationToken) is null) return await ReadAsync(cancellationToken);
+        }
+
+        return await WholeJob.OpenAsync(_owner, Name, _set?.FindTenantJob(Name)?.FormerName, cancellationToken);
+    }
+
+    /// <summary>Returns null unless it is one tenant's job.</summary>
+    private Task<ScheduleState?> ReadWholeAsync(JobHandle job, CancellationToken cancellationToken) => WholeJob.FindAsync(
+        _owner, job.IsWhole ? "" : TenantJobName.Split(job.State?.Name ?? job.Name).Source, cancellationToken);
+
+    private Task ChangeAsync(Func<ScheduleState, ScheduleState> change, Check check, ActionTrace? trace, CancellationToken token) =>
+        ChangeAsync((state, _) => change(state), check, trace, isPause: false, token);
+
+    private Task ChangePauseAsync(Func<ScheduleState, ScheduleState?, ScheduleState> change, CancellationToken cancellationToken) =>
+        ChangeAsync(change, CheckSettings, ActionTraces.OfPauseOrResumption, isPause: true, cancellationToken);
+
+    /// <summary>The change gets the job's state, and for a tenant also that of its whole job.</summary>
+    private async Task ChangeAsync(
+        Func<ScheduleState, ScheduleState?, ScheduleState> change, Check check, ActionTrace? trace, bool isPause, CancellationToken token)
     {
         CallerContext.Leave();
         SchedulePlan? plan = _set?.FindPlan(Name);
-        string? formerName = plan?.Election == Name ? null : plan?.Election;
-        using JobHandle job = await JobAlias.OpenAsync(_owner, Name, formerName, cancellationToken);
-        await job.ChangeAsync(stored => Task.FromResult<ScheduleState?>(change(Existing(stored))), trace, cancellationToken);
+        using JobHandle job = await OpenAsync(formerName: plan?.Election == Name ? null : plan?.Election, token);
+        if (job.IsWhole && !isPause) throw OnlyPauses();
+        ScheduleState? whole = await ReadWholeAsync(job, token);
+        job.Condition = ConditionOf(check, whole);
+        await job.ChangeAsync(
+            stored => Task.FromResult<ScheduleState?>(change(SharedPause.Follow(Existing(stored), whole), whole)), trace, token);
+
+        // A job that has got tenants leaves its former record, and only its code shows which of the two is in use.
+        if (isPause && !job.IsWhole && !IsDeclared && await WholeJob.FindAsync(_owner, Name, token) is not null)
+            await new ScheduledJob(this, expected: null, isWhole: true).ChangePauseAsync(change, token);
 
         ScheduleState Existing(ScheduleState? stored)
         {
+            if (job.IsWhole) return stored ?? _set?.FindTenantJob(Name)?.NewRecordIn(JobHandle.CandidateOf(_owner)!) ?? throw NotFound();
             if (plan is null) return stored is { IsRemoved: false } ? stored : throw NotFound();
             if (stored is null) return JobScheduler.Initial(plan, remembered: null, Now);
             // An old record names no set.
@@ -267,18 +344,27 @@ public sealed class ScheduledJob
         }
     }
 
+    private Action<ScheduleState?>? ConditionOf(Check check, ScheduleState? whole) => _expected is null ? null : stored =>
+    {
+        string? change = stored is { IsRemoved: false } ? check(_expected, SharedPause.Follow(stored, whole)) : "it has been removed";
+        if (change is not null) throw new JobChangedException($"Job '{Name}' has changed, so nothing was done: {change}.");
+    };
+
+    private LeaderElectionException Refusal(string reason) => new($"Job '{Name}' {reason}", isTransient: false);
+
     private LeaderElectionException NotFound() => new(
         $"Job '{Name}' does not exist: no replica has led it yet, or it was removed. " + (IsDeclared
             ? "Here, it is disabled, or its schedule has not been read: see the health check"
             : "Check the name, and start a replica"),
         isTransient: false);
 
-    private LeaderElectionException FixedName() => new(
-        $"Job '{Name}' cannot be renamed, because its fence outside SQL would refuse it under another name",
-        isTransient: false);
+    private LeaderElectionException OnlyPauses() =>
+        Refusal($"can only be paused or resumed as a whole; for other actions, name one tenant, as in '{Name}:TENANT'");
 
-    private LeaderElectionException InUse(string reason) => new(
-        $"Job '{Name}' cannot be removed, because {reason}. Deploy all replicas without the job first, "
-        + "or for a tenant, wait until they have read its source again",
-        isTransient: false);
+    private LeaderElectionException FixedName() =>
+        Refusal("cannot be renamed, because its fence outside SQL would refuse it under another name");
+
+    private LeaderElectionException InUse(string reason) => Refusal(
+        $"cannot be removed, because {reason}. Deploy all replicas without the job first, "
+        + "or for a tenant, wait until they have read its source again");
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 
@@ -82,6 +81,5 @@ public sealed record Tick
     internal bool IsCoveredBy(long lastCommitted) => lastCommitted >= Time.ToUnixTimeMilliseconds();
 
     /// <summary>Formats an instant in ISO 8601, with milliseconds only if it has any.</summary>
-    internal static string Format(DateTimeOffset time) => time.UtcDateTime.ToString(
-        time.Millisecond == 0 ? "yyyy-MM-dd'T'HH:mm:ss'Z'" : "yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+    internal static string Format(DateTimeOffset time) => RunText.Instant(time);
 }

@@ -88,7 +88,7 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
         }
     }
 
-    private static string SourceOf(string job) => JobDefinition.Split(job).Source;
+    private static string SourceOf(string job) => TenantJobName.Split(job).Source;
 
     private Task AttemptAsync()
     {

@@ -17,9 +17,9 @@ public sealed class JobCheckTests
     {
         ClusterSnapshot seen = Cluster(
             [.. Enumerable.Range(1, 3).Select(id => Member((ulong)id) with { Compacts = id <= compactingMembers })]);
-        JobSnapshot jobs = new([new FoundJob("sync", WritesPerDay: 2880, mebibytesPerDay << 20)], IsPartial: false, keptDays);
+        JobLoad jobs = new([new FoundJob("sync", WritesPerDay: 2880, mebibytesPerDay << 20)], IsPartial: false, keptDays);
 
-        (seen with { Jobs = Reading<JobSnapshot>.Found(jobs) }).Problems().ShouldBe(isReported
+        (seen with { Jobs = Reading<JobLoad>.Found(jobs) }).Problems().ShouldBe(isReported
             ? ["Danger jobs: the history of 1 job grows by about 100 MiB a day, and no regular compaction was found: "
                 + "the database is full in about 20 days"]
             : []);

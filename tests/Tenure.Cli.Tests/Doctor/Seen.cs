@@ -16,7 +16,7 @@ internal static class Seen
         {
             Now = Now,
             Keys = Reading<KeySnapshot>.Found(Keys([])),
-            Jobs = Reading<JobSnapshot>.Found(new JobSnapshot([], IsPartial: false, KeptDays: null)),
+            Jobs = Reading<JobLoad>.Found(new JobLoad([], IsPartial: false, KeptDays: null)),
             Leases = Reading<LeaseSnapshot>.Found(new LeaseSnapshot(0, new Dictionary<long, TimeSpan>())),
         };
 

@@ -38,6 +38,35 @@ public sealed class ScheduleCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task It_pauses_a_whole_job_finds_a_tenant_as_written_and_repeats_no_expected_change()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddTenure("shop").WithoutDatabase(election => election.UseLocal(_job.Folder["elections"]))
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult<string[]>(["acme:eu"]))
+            .AddTenantJob<IServiceProvider>("report", ScheduledProcesses.Rarely, (_, _, _) => Task.CompletedTask);
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        ScheduledJob tenant = host.Services.GetRequiredService<JobSet>().GetJob("report", "acme:eu");
+        await Eventually.HasAsync("the job is stored", tenant.GetStatusAsync);
+
+        CommandOutput pause = await _job.ScheduleAsync("--pause"), shown = await RunAsync("report:acme:eu"), list = await RunAsync();
+        string version = shown.Lines.Single(line => line.StartsWith("version", StringComparison.Ordinal))[7..].Split(',')[0].Trim();
+        CommandOutput first = await RunAsync("report:acme:eu", "--run-now", "--expect", version);
+        CommandOutput second = await RunAsync("report:acme:eu", "--run-now", "--expect", version);
+        await host.StopAsync();
+
+        pause.Text.ShouldBe("'report' is paused for all tenants");
+        shown.Text.ShouldContain("paused with all tenants of 'report'");
+        list.Lines[1].ShouldStartWith("report:acme:eu ");
+        first.ShouldSucceed();
+        second.ExitCode.ShouldBe(2);
+        second.ErrorText.ShouldContain("has changed, so nothing was done");
+
+        Task<CommandOutput> RunAsync(params string[] arguments) =>
+            TenureCommand.RunAsync(["schedule", .. arguments, "--directory", _job.Folder["elections"]]);
+    }
+
+    [Fact]
     public async Task A_cancel_ends_the_command_and_its_tick_can_run_again()
     {
         const string Script = "echo $$ $TENURE_TICK $TENURE_MANUAL $TENURE_RERUN; [ $TENURE_RERUN = 1 ] || exec sleep 600";

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Reflection;
+using System.Text;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Tenure.Hosting.Tests;
@@ -45,6 +47,47 @@ public sealed class SharedSetTests
         Task OldListsAsync(params string[] jobs) => Eventually.IsTrueAsync(
             $"the release lists {string.Join(" and ", jobs)}",
             async _ => (await (Task<string[]>)Call("ListAsync", old)).SequenceEqual(jobs));
+    }
+
+    [SkippableFact]
+    public async Task The_release_honours_the_pause_of_a_whole_job_and_its_end()
+    {
+        MethodInfo build = Released.Previous.Load(typeof(BillingReplica)).GetMethod(nameof(BillingReplica.Build))!;
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        Dictionary<string, string> schedules = new() { ["acme"] = "@daily", ["globex"] = "@daily" };
+        using IHost old = (IHost)build.Invoke(obj: null, [server.ConnectionString, _clock, schedules, Bill()])!;
+        await old.StartAsync();
+        using IHost current = BillingReplica.Build(server.ConnectionString, _clock, schedules, Bill());
+        await current.StartAsync();
+        JobSet jobs = current.Services.GetRequiredService<JobSet>();
+        await Eventually.IsTrueAsync("both are stored", async token => (await jobs.ListJobsAsync(token)).Count == 2);
+        _finish.SetResult();
+
+        await jobs.GetJob("bill").PauseAsync();
+
+        await Eventually.IsTrueAsync("the pause is in each tenant's record", _ => IsPausedAsync(true));
+        await current.Services.AdvanceJobsAsync(TimeSpan.FromDays(2), _clock.Advance);
+        await jobs.GetJob("bill").ResumeAsync();
+        await Eventually.IsTrueAsync("its end is in each tenant's record", _ => IsPausedAsync(false));
+        await current.StopAsync();
+        _clock.Advance(TimeSpan.FromDays(1));
+        await Eventually.IsTrueAsync("the release runs the next ticks", () => _bills.Count >= 2);
+        await old.StopAsync();
+        _bills.Order(StringComparer.Ordinal).ShouldBe(["acme 03-13", "globex 03-13"]);
+
+        // A status would apply the whole job's pause by itself.
+        async Task<bool> IsPausedAsync(bool expected)
+        {
+            foreach (string tenant in schedules.Keys)
+            {
+                using LeaderElection job =
+                    PostgresElection.Create($"bill:{tenant}", new PostgresOptions { ConnectionString = server.ConnectionString });
+                string stored = Encoding.UTF8.GetString((await job.OpenRecord("schedule").ReadAsync(default))!.Content.Span);
+                if (stored.Contains("\"isPaused\":true", StringComparison.Ordinal) != expected) return false;
+            }
+
+            return true;
+        }
     }
 
     private Func<string, DateTimeOffset, Task> Bill() => (tenant, tick) =>

@@ -7,16 +7,16 @@ namespace Tenure.Protocols.Tests.Schedules;
 public sealed partial class JobSchedulerTests
 {
     [Fact]
-    public void A_rerun_has_attempts_in_a_pause_and_neither_moves_the_cursor_nor_replaces_a_request()
+    public void A_rerun_retries_after_a_pause_and_neither_moves_the_cursor_nor_replaces_a_request()
     {
         JobScheduler leader = Create(_plan with { Attempts = 2, RetryDelay = Minute });
         Work(leader, 2 * Hour);
         _record = RunRequests.RunAgain(_record!.Pause(130 * Minute), Hour, 130 * Minute);
 
-        Work(leader, 130 * Minute, RunStatus.Failed).ShouldBe(new ScheduleStep.Wait(131 * Minute));
+        Work(leader, 130 * Minute, RunStatus.Failed).ShouldBe(new ScheduleStep.Wait(null));
         _record.Cursor.ShouldBe(2 * Hour);
         _record.RetryAt.ShouldBeNull();
-        _record = _record.Request();
+        _record = _record.Resume(131 * Minute).Request();
         Work(leader, 131 * Minute);
 
         _started.ShouldBe([(2 * Hour, 1), (Hour, 1), (Hour, 2), (131 * Minute, 1)]);

@@ -50,7 +50,7 @@ public abstract class TenantCleanupTests(Database database)
     }
 
     private static FencingToken TokenOf(string tenant, long number = 2) =>
-        JobTokens.Create("shop", JobDefinition.NameOf("bill", tenant), number);
+        JobTokens.Create("shop", TenantJobName.Of("bill", tenant), number);
 }
 
 public sealed class PostgresTenantCleanupTests(PostgresDatabase database) : TenantCleanupTests(database), IClassFixture<PostgresDatabase>;

@@ -63,7 +63,7 @@ public sealed class JobSetStoreTests
         using IHost host = await StartAsync(["a"], _ => { });
         JobSet set = host.Get<JobSet>();
         await set.GetJob("statement", "a").PauseAsync();
-        await PassUntilAsync("the replica knows of the pause", () => set.GetOverview().Single().State!.IsPaused);
+        await PassUntilAsync("the replica knows of the pause", () => set.FindDeclared("statement:a")!.State!.IsPaused);
 
         foreach (StandInRecord record in _records.Values) record.Text = null;
 

@@ -107,7 +107,7 @@ public sealed class JobSetTests
         IHost old = await replicas.StartAsync("old", jobs => jobs.AddJob("job", "10 * * * *", replicas.Run));
         IHost canary = await replicas.StartAsync("canary", jobs => jobs.AddJob("job", "20 * * * *", replicas.Run));
         await Eventually.IsTrueAsync("the old replica knows", () =>
-            old.Get<JobSet>().GetOverview().First().State!.Expression == "20 * * * *");
+            old.Get<JobSet>().FindDeclared("job")!.State!.Expression == "20 * * * *");
 
         await PassAsync(minutes: 10, isAcknowledged: true);
         await PassAsync(minutes: 10, isAcknowledged: true);

@@ -170,10 +170,16 @@ public sealed class LostLeaseTests : IAsyncLifetime
         await _host.StopAsync();
         await BeginElsewhereAsync();
 
-        (await Jobs.GetJob("bill", "0").GetSnapshotAsync(default)).Leader.ShouldBe(new KnownLeader("paused"));
+        (await ReadLeaderAsync()).ShouldBe(new KnownLeader("paused"));
         _clock.Advance(Lease * 1.1);
 
-        (await Jobs.GetJob("bill", "0").GetSnapshotAsync(default)).Leader.ShouldBe(new KnownLeader(null));
+        (await ReadLeaderAsync()).ShouldBe(new KnownLeader(null));
+
+        async Task<KnownLeader?> ReadLeaderAsync()
+        {
+            using JobHandle job = await JobHandle.OpenAsync(_host.Services.Election(Jobs.Name), "bill:0", default);
+            return await job.ReadLeaderOfRunAsync(default);
+        }
     }
 
     [Fact]

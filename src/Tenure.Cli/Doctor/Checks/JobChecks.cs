@@ -16,7 +16,7 @@ internal static class JobChecks
     public static IEnumerable<Finding> History(ClusterSnapshot seen) =>
         [seen.Jobs.Value is { } found ? History(seen, found) : Finding.Unknown(seen.Jobs.Problem!)];
 
-    private static Finding History(ClusterSnapshot seen, JobSnapshot found)
+    private static Finding History(ClusterSnapshot seen, JobLoad found)
     {
         if (found.Jobs.Count == 0) return Finding.Ok("none");
         double growth = found.Jobs.Sum(job => job.BytesPerDay);

@@ -1,5 +1,6 @@
 // ---- An operator's actions. Each needs a confirmation, because the rows can move under the pointer.
 // An action has a label, a path and a body to post, a text that explains it, and perhaps a field for the user to fill.
+// That of a job has the version that the user saw, so it does nothing if its subject has changed, and nothing a second time.
 
 // Longer than the application waits for its backend.
 const actionTimeout = 40_000;
@@ -10,16 +11,19 @@ let noticeTimer = 0;
 const canAct = () => state.isReadOnly === false;
 
 const onJob = (job, verb, label, text, values) =>
-  ({ label, text, name: job.name, path: `jobs/${verb}`, body: { ...jobAddress(job), ...values } });
+  ({ label, text, name: labelOf(job), path: `jobs/${verb}`, body: { ...jobAddress(job), expected: job.version ?? undefined, ...values } });
 const onGroup = (group, verb, label, text, values) =>
   ({ label, text, name: group.name, path: `groups/${verb}`, body: { name: group.name, ...values } });
 
 const runNow = job => onJob(job, "run", "Run now", job.isRetrying
-  ? "The tick that waits for its retry starts now."
+  ? `The tick of ${moment(job.last.tick)}, which waits for its retry, starts now.`
   : "The run is a tick of its own, with the present time, unless a planned tick starts first. It does not make up for a failed tick.");
+
 const cancelRun = job => onJob(job, "cancel", "Cancel run",
-  "The run in progress, or else the retry or past tick that waits, is cancelled. No further attempt follows, "
-  + "and it is not added to the failed ticks.");
+  (isRunning(job) ? `The run that started at ${moment(job.last.started)} is cancelled.`
+    : job.isRetrying ? `The retry of the tick of ${moment(job.last.tick)} is cancelled.` : "The first past tick that waits is cancelled.")
+  + " No further attempt follows, and it is not added to the failed ticks.");
+
 // The error may say that a part of the failed run's effect has stayed.
 function runAgain(job, tick, label, runs = [job.last]) {
   const error = runs.find(run => run?.tick === tick)?.error;
@@ -27,27 +31,40 @@ function runAgain(job, tick, label, runs = [job.last]) {
   return onJob(job, "run-again", label, text, { tick });
 }
 
-const runPastTick = (job, tick) => ({
-  ...onJob(job, "run-again", "Run a past tick",
-    "The tick runs with its own time. If an atomic job or a claim has committed it, that transaction is skipped. "
-    + "Anything else happens again, also what another scheduler did before this job existed."),
-  field: { name: "tick", label: "Its time, such as 2027-01-31T02:30:00+01:00", value: tick ?? "" },
+// Returns why a run of this tick may repeat its effect, or null if the tick is known to be undone.
+function doubtAbout({ job, runs, skips }, tick) {
+  const time = Date.parse(tick);
+  if (job.failedTicks.some(failed => Date.parse(failed) === time)) return null;
+  const own = runs.filter(run => Date.parse(run.tick) === time);
+  if (own.some(run => run.result === "Succeeded")) return "This tick has succeeded. Run it a second time.";
+  const isSkipped = skips.some(skip => Date.parse(skip.first) <= time && time <= Date.parse(skip.last));
+  const knowsAllRuns = runs.length < maxRecordedRuns || Date.parse(runs.at(-1).started) <= time;
+  return own.length > 0 || (isSkipped && knowsAllRuns) ? null : "This tick may have succeeded already. Run it anyway.";
+}
+
+const runPastTick = (details, label, tick) => ({
+  ...onJob(details.job, "run-again", label,
+    "The tick runs with its own time, and repeats whatever it has done before, also under another scheduler. "
+    + "Only a transaction that an atomic job or a claim has committed is not repeated."),
+  field: { name: "tick", label: `Its planned time with an offset, such as ${details.job.last?.tick ?? "2026-01-31T02:30:00+01:00"}`, value: tick ?? "" },
+  consentFor: value => value.trim() ? doubtAbout(details, value.trim()) : null,
 });
 
 // Without a job, it applies to the whole application.
 const runFailedTicks = job => ({
   label: "Run all failed ticks again",
   text: "Counting the failed ticks …",
-  name: job?.name ?? state.application,
+  name: job ? labelOf(job) : state.application,
   path: "failed-ticks/run-again",
   body: job ? jobAddress(job) : {},
   isBulk: true,
 });
 
-const ticksOfJobs = ({ ticks, jobs }) => `${counted(ticks, "failed tick")} of ${counted(jobs, "job")}`;
+const describeBulk = ({ ticks }) =>
+  ticks > 0 ? `Requested ${counted(ticks, "failed tick")}.` : "Nothing was requested: the failed ticks have changed since the count.";
 
 function showBulkResult(text, { omittedJobs, omissions }) {
-  put(byId("confirm-text"), omittedJobs > 0 ? `${text} Ticks of ${counted(omittedJobs, "job")} are left out:` : text);
+  put(byId("confirm-text"), omittedJobs > 0 ? `${text} Ticks of these jobs are left out:` : text);
   byId("confirm-omissions").replaceChildren(...omissions.map(({ reason, jobs, example }) =>
     create("li", { textContent: `${example}${jobs > 1 ? ` and ${number.format(jobs - 1)} more` : ""}: ${reason}` })));
 }
@@ -59,15 +76,31 @@ async function countFailedTicks(action) {
     put(byId("confirm-text"), "Nothing was requested.");
     return putOrHide(byId("confirm-error"), error);
   }
-  showBulkResult(count.ticks > 0 ? `${ticksOfJobs(count)} will run again, each with its own time.` : "No failed tick can run again.", count);
+  showBulkResult(count.ticks > 0 ? `${counted(count.ticks, "failed tick")} will run again, each with its own time.` : "No failed tick can run again.", count);
   action.body = { ...action.body, failedUntil: count.failedUntil };
   put(byId("confirm-submit"), `Run ${counted(count.ticks, "tick")} again`);
   byId("confirm-submit").ariaDisabled = count.ticks === 0;
 }
 
 const dismissFailures = job => onJob(job, "dismiss", "Dismiss failures",
-  "The failed ticks, and any lost ones, stay undone, and are no longer reported. The history keeps them."
-  + (job.failedTicks.length > 1 ? ` This applies to all ${job.failedTicks.length}, since ${moment(job.failedTicks.at(-1))}.` : ""));
+  (job.failedTicks.length === 0 ? "The failures so far are no longer reported."
+    : job.failedTicks.length === 1 ? `The failed tick of ${moment(job.failedTicks[0])} stays undone, and is no longer reported.`
+      : `The ${job.failedTicks.length} failed ticks from ${moment(job.failedTicks.at(-1))} to ${moment(job.failedTicks[0])} stay undone, and are no longer reported.`)
+  + " The same holds for any lost ticks, but not for later failures. The history keeps them.");
+
+function pauseOrResume(job) {
+  if (job.tenants) {
+    return job.isPaused
+      ? onJob(job, "resume", "Resume all", "The schedule applies again, except for tenants with a pause of their own. The ticks of the pause do not run.")
+      : onJob(job, "pause", "Pause all", "No planned tick or retry starts for any tenant, also a new one, until you resume the job. Runs in progress go on.");
+  }
+  if (job.isPausedWithJob) return onJob(job, "pause", "Keep paused", "This tenant stays paused when you resume the whole job.");
+  return job.isPaused
+    ? onJob(job, "resume", "Resume", "The schedule applies again. The ticks of the pause do not run.")
+    : onJob(job, "pause", "Pause", "No replica starts a planned tick or a retry until you resume the job. A run in progress goes on.");
+}
+
+const tenantJobActions = (job, label) => [job.expression && pauseOrResume(job), job.tenants.failedTicks > 0 && { ...runFailedTicks(job), label }];
 
 const removeJob = job => onJob(job, "remove", "Remove",
   "The job leaves all lists, and its runs and error messages are cleared. This cannot be undone. "
@@ -77,20 +110,20 @@ const removeJob = job => onJob(job, "remove", "Remove",
 function mainAction(job) {
   if (isRunning(job)) return cancelRun(job);
   if (job.failedTicks.length > 0) return runAgain(job, job.failedTicks[0], "Run again");
-  return job.problem === "Failing" && job.last.result !== "Succeeded" ? runAgain(job, job.last.tick, "Run again") : runNow(job);
+  return job.problem === "Failing" && job.last.result !== "Succeeded" && !job.last.isCancelled ? runAgain(job, job.last.tick, "Run again") : runNow(job);
 }
 
-function jobActions({ job, pendingReruns }) {
+function jobActions(details) {
+  const { job, pendingReruns } = details;
+  if (job.tenants) return tenantJobActions(job, "Run all failed ticks again");
   if (!job.expression) return [];
   return [
     job.failedTicks.length === 1 && runAgain(job, job.failedTicks[0], "Run the failed tick again"),
     job.failedTicks.length > 1 && runFailedTicks(job),
     runNow(job),
-    runPastTick(job, job.last?.tick),
-    job.isPaused
-      ? onJob(job, "resume", "Resume", "The schedule applies again. The ticks of the pause do not run.")
-      : onJob(job, "pause", "Pause", "No replica starts a planned tick until you resume the job. A run in progress goes on."),
-    {
+    runPastTick(details, "Run a past tick"),
+    pauseOrResume(job),
+    !job.tenantOf && {
       ...onJob(job, "rename", "Rename", "The job keeps its history and its fence, and its former name goes on working."),
       field: { name: "newName", label: "New name", value: job.name },
     },
@@ -136,16 +169,27 @@ function memberActions(group, { name, seat, isDraining }, unowned) {
   ];
 }
 
-// A button stays the same element when its action changes, so that it keeps the focus.
+// A button keeps its meaning. If another action takes its place, the focus goes to their container, where no key starts anything.
 function putActions(node, candidates, subject) {
   const actions = canAct() ? candidates.filter(Boolean) : [];
-  while (node.children.length > actions.length) node.lastChild.remove();
-  actions.forEach((action, index) => {
-    const button = node.children[index] ?? node.appendChild(create("button", { type: "button" }));
+  const hadFocus = node.contains(document.activeElement);
+  reconcile(node, actions, ({ label, body }) => `${label} ${body.tick}`, () => create("button", { type: "button" }), (button, action) => {
     put(button, action.label);
     if (subject) button.ariaLabel = `${action.label}: ${subject}`;
     button.onclick = () => confirmAction({ ...action });
   });
+  if (!hadFocus || node.contains(document.activeElement)) return;
+  node.tabIndex = -1;
+  node.focus();
+}
+
+// Nobody repeats an effect with Enter alone.
+function askForConsent(text) {
+  const box = byId("confirm-consent").querySelector("input");
+  box.checked = false;
+  box.required = Boolean(text);
+  put(box.nextElementSibling, text);
+  byId("confirm-consent").hidden = !text;
 }
 
 function confirmAction(action) {
@@ -157,9 +201,11 @@ function confirmAction(action) {
   byId("confirm-omissions").replaceChildren();
   byId("confirm-error").hidden = true;
   byId("confirm-field").replaceChildren();
+  askForConsent(action.consentFor?.(action.field.value));
   if (action.field) {
     const { label, ...input } = action.field;
-    byId("confirm-field").appendChild(create("label")).append(label, create("input", { required: true, autocomplete: "off", ...input }));
+    const oninput = event => askForConsent(action.consentFor?.(event.target.value));
+    byId("confirm-field").appendChild(create("label")).append(label, create("input", { required: true, autocomplete: "off", oninput, ...input }));
   }
   byId("confirm").showModal();
   if (action.isBulk) countFailedTicks(action);
@@ -181,8 +227,9 @@ async function submitAction(event) {
   if (button.ariaDisabled === "true") return;
   button.ariaDisabled = true;
   const body = { ...action.body, ...Object.fromEntries(new FormData(event.target)) };
-  const { value: result, error } = await post(action.path, body, action.isBulk ? bulkTimeout : actionTimeout);
-  const outcome = result ? `Requested ${ticksOfJobs(result)}.` : `“${action.label}” was accepted for ${action.name}.`;
+  const response = await post(action.path, body, action.isBulk ? bulkTimeout : actionTimeout);
+  const result = response.value, error = explain(action, response);
+  const outcome = result ? describeBulk(result) : `“${action.label}” was accepted for ${action.name}.`;
 
   // The user may have closed the dialog while the request was under way.
   if (byId("confirm").open && openAction === action) {
@@ -190,12 +237,27 @@ async function submitAction(event) {
       put(button, "Requested");
       return showBulkResult(outcome, result);
     }
-    button.ariaDisabled = false;
-    if (error) return putOrHide(byId("confirm-error"), error);
+    // The same request would be refused again, unless the user can correct it.
+    button.ariaDisabled = [404, 409].includes(response.status) && (!action.field || error.includes("nothing was done"));
+    if (error) {
+      putOrHide(byId("confirm-error"), error);
+      return refresh();
+    }
     byId("confirm").close();
     if (action.closesDetails) location.hash = "";
   }
   notify(error ?? (result?.omittedJobs > 0 ? `${outcome} Others were left out.` : outcome));
+}
+
+// Without a response, or with that of a gateway, nobody knows what has happened.
+function explain(action, response) {
+  if (!response.error) return undefined;
+  const { status } = response;
+  const error = response.error.replaceAll(`'${action.body.name}'`, () => `'${action.name}'`);
+  if (status < 500) return action.isInDoubt && status === 409 ? `Your first request may have caused this. ${error}` : error;
+  action.isInDoubt = true;
+  const isSafe = action.body.expected || action.isBulk;
+  return `${error} The action may have taken effect.${isSafe ? " You can press again: it takes effect only once." : ""}`;
 }
 
 function notify(text) {

@@ -15,10 +15,13 @@ const source = {
   show() {
     const { jobs, groups, elections, replicas } = state;
     const [summary, kind] = applicationCondition();
-    const totals = Object.entries({ job: jobs.total, group: groups.total, election: elections.total, replica: replicas.rows.length })
-      .map(([noun, total]) => total > 0 && { text: counted(total, noun), section: `${noun}-section` });
+    const { all } = jobs.counts;
+    const totals = Object.entries({ job: all.jobs + jobs.tenantJobs, tenant: all.tenants, group: groups.total, election: elections.total, replica: replicas.rows.length })
+      .map(([noun, total]) => total > 0 && !isOutage() && { text: counted(total, noun), section: `${noun === "tenant" ? "job" : noun}-section` });
     const isIncomplete = replicas.note || replicas.rows.some(replica => replica.state === "Unreported");
-    putHeadline(summary, [state.application, ...totals, isIncomplete && "not all replicas report", state.isReadOnly && "read-only"], kind);
+    const paused = Object.entries({ job: jobs.counts.paused.jobs, tenant: jobs.counts.paused.tenants })
+      .map(([noun, count]) => count > 0 && { text: `${counted(count, noun)} paused`, section: "job-section", filter: "paused" });
+    putHeadline(summary, [state.application, ...totals, ...paused, isIncomplete && "not all replicas report", state.isReadOnly && "read-only"], kind);
     byId("election-section").hidden = elections.found === 0;
     showReplicas();
     showFormerJobs();
@@ -37,9 +40,9 @@ function showFormerJobs() {
   byId("former-hint").hidden = !shown.search || state.formerJobs.length > 0;
   byId("former-section").hidden = state.formerJobs.length === 0;
   fill(byId("former-rows"), state.formerJobs, job => `${job.name}\n${job.set}`, ["name", "name", "actions"], (cells, job) => {
-    put(cells[0], job.name);
+    put(cells[0], labelOf(job));
     put(cells[1], job.set);
-    putActions(cells[2], [removeJob({ ...job, id: job.name })], job.name);
+    putActions(cells[2], [removeJob({ ...job, id: job.name })], labelOf(job));
   });
 }
 
@@ -47,20 +50,19 @@ function showFormerJobs() {
 function headlineLinks() {
   const { jobs, groups, replicas } = state;
   // A row can be newer than the counts.
-  const ofJobs = Math.max(jobs.problems, jobs.rows.filter(job => job.problem || job.failedTicks.length > 0).length);
+  const ofJobs = Math.max(jobs.counts.problems.jobs, jobs.rows.filter(job => !job.tenants && !job.tenantOf && (job.problem || job.failedTicks.length > 0)).length);
   const link = (count, noun, section, filter) => ({ count, text: counted(count, noun), section, filter });
   return [
-    link(ofJobs - jobs.tenantProblems, "job", "job-section", "problems"),
-    link(jobs.tenantProblems, "tenant", "job-section", "problems"),
+    link(ofJobs, "job", "job-section", "problems"),
+    link(state.tenantProblems, "tenant", jobs.tenantProblems > 0 ? "job-section" : "group-section", "problems"),
     link(groups.deserted, "group", "group-section"),
-    link(groups.nameProblems, "group tenant", "group-section"),
     link(replicas.rows.filter(replicaNeedsAttention).length, "replica", "replicas"),
   ].filter(({ count }) => count > 0);
 }
 
 function applicationCondition() {
   const toReplicas = text => ({ text, section: "replicas" });
-  if (state.problems.some(problem => problem.kind === "service_unreachable")) return [toReplicas("The backend cannot be reached"), "bad"];
+  if (isOutage()) return [toReplicas("The backend cannot be reached"), "bad"];
   const links = headlineLinks();
   if (links.length > 0) {
     const list = links.flatMap((link, index) => [index === links.length - 1 ? " and " : ", ", link]).slice(1);

@@ -10,7 +10,7 @@ const keepTokens = (key, value, context) => key === "token" && value !== null ? 
 
 // Returns the response's value, or an error as one line.
 async function request(path, options = {}) {
-  const loginExpired = { error: "Your login has expired. Reload the page to log in again." };
+  const loginExpired = { error: "Your login has expired. Reload the page to log in again.", status: 401 };
   // With this header, a cookie login responds with 401 or 403. Other logins redirect.
   const headers = { "X-Requested-With": "XMLHttpRequest", ...options.headers };
   try {
@@ -20,7 +20,8 @@ async function request(path, options = {}) {
     const value = isJson ? JSON.parse(await response.text(), keepTokens) : null;
     // Some gateways respond with their login form.
     if (response.ok) return isJson || response.status === 204 ? { value } : loginExpired;
-    return { error: value?.detail ?? (response.status === 403 ? "You are not authorized." : `The request failed with status ${response.status}.`) };
+    const { status } = response;
+    return { error: value?.detail ?? (status === 403 ? "You are not authorized." : `The request failed with status ${status}.`), status };
   } catch {
     return { error: source.silence };
   }
@@ -29,7 +30,7 @@ async function request(path, options = {}) {
 function requestState(job) {
   // Above a job's details, only the headline shows.
   const query = new URLSearchParams(job ? { limit: 1 }
-    : { limit: shown.limit, search: shown.search, filter: shown.filter, offset: shown.offset, jobLimit: pageSize, fold: !shown.search, ...shown.names });
+    : { limit: shown.limit, search: shown.search, filter: shown.filter, offset: shown.offset, jobLimit: pageSize, fold: !shown.search, tenantJobs: true, ...shown.names });
   for (const name of shown.open) query.append("open", name);
   for (const name of shown.unfolded) query.append("unfold", name);
   return request(`state?${query}`);
@@ -39,6 +40,7 @@ async function refresh() {
   clearTimeout(timer);
   const poll = ++polls;
   const job = chosenJob();
+  rememberView();
   const [overview, details] = await Promise.all([requestState(job), job && request(`job?${new URLSearchParams(job)}`)]);
   // The user has typed or clicked since, and a newer request is under way.
   if (poll !== polls) return;
@@ -47,6 +49,29 @@ async function refresh() {
   if (overview.error) return showFailure(overview.error);
   state = overview.value;
   show(job, details);
+}
+
+// The search and the filter are in the page's address, so that they outlast a reload and a login.
+function rememberView() {
+  const url = new URL(location);
+  for (const [name, usual] of [["search", ""], ["filter", "all"]]) {
+    if (shown[name] === usual) url.searchParams.delete(name);
+    else url.searchParams.set(name, shown[name]);
+  }
+  // Chromium refuses a whole address if the page was opened with a user name in it.
+  if (url.search !== location.search) history.replaceState(null, "", `${location.pathname.replace(/^\/+/, "/")}${url.search}${url.hash}`);
+}
+
+function restoreView() {
+  const query = new URLSearchParams(location.search);
+  const filter = [...byId("filters").elements].find(input => input.value === query.get("filter"))?.value ?? "all";
+  putControls(query.get("search") ?? "", filter);
+  changeView({ search: byId("search").value.trim(), filter });
+}
+
+function putControls(search, filter) {
+  byId("search").value = search;
+  byId("filters").querySelector(`[value=${filter}]`).checked = true;
 }
 
 function show(job, details) {
@@ -86,8 +111,7 @@ function changeView(change) {
 }
 
 function showList(search, filter) {
-  byId("search").value = search;
-  byId("filters").querySelector(`[value=${filter}]`).checked = true;
+  putControls(search, filter);
   if (chosenJob()) location.hash = "";
   changeView({ search, filter, offset: 0, names: null });
 }
@@ -106,7 +130,9 @@ function refreshAfterTyping() {
 }
 
 byId("search").addEventListener("input", event => {
-  Object.assign(shown, { search: event.target.value.trim(), limit: pageSize, offset: 0, names: null });
+  // Whoever types a name wants to find it, whatever an earlier click has filtered out.
+  byId("filters").querySelector("[value=all]").checked = true;
+  Object.assign(shown, { search: event.target.value.trim(), filter: "all", limit: pageSize, offset: 0, names: null });
   if (chosenJob()) location.hash = "";
   refreshAfterTyping();
 });
@@ -115,4 +141,4 @@ for (const id of ["more-groups", "more-elections"])
   byId(id).addEventListener("click", () => changeView({ limit: Math.min(1000, shown.limit * 4) }));
 document.addEventListener("visibilitychange", () => { if (!document.hidden) refresh(); });
 addEventListener("hashchange", refresh);
-refresh();
+restoreView();

@@ -33,12 +33,27 @@ function showOutput(panel, run) {
   put(bar.nextElementSibling, [progress !== null && `${Math.floor(progress * 100 + 1e-9)}%`, progressText].filter(Boolean).join(" · "));
 
   const frames = (stackTrace?.split(/\r?\n/) ?? []).map(line => ({ className: kindOfFrame(line), textContent: line }));
-  rebuild(panel.querySelector(".stack"), stackTrace, () => frames.map(frame => create("div", frame)));
+  rebuild(panel.querySelector(".stack"), stackTrace, () => foldLibraries(frames));
   // Below an ORM and its driver, the user's first frame can be a screen away.
   putOrHide(panel.querySelector(".origin"), originOf(frames));
   putOrHide(panel.querySelector(".omitted"), omittedLines > 0 ? `Only the log has the ${counted(omittedLines, "earlier line")}.` : "");
   showLog(panel.querySelector(".log"), lines, omittedLines);
   putOrHide(panel.querySelector(".trace"), traceId && `Trace id ${traceId}`);
+}
+
+// The frames of an ORM and its driver would push the log off the screen.
+function foldLibraries(frames) {
+  const parts = [];
+  for (const frame of frames) {
+    if (frame.className === "library" && parts.at(-1)?.[0].className === "library") parts.at(-1).push(frame);
+    else parts.push([frame]);
+  }
+  return parts.map(part => {
+    if (part.length === 1) return create("div", part[0]);
+    const fold = create("details");
+    fold.append(create("summary", { textContent: `${part.length} lines of libraries` }), ...part.map(frame => create("div", frame)));
+    return fold;
+  });
 }
 
 // Libraries seldom come with line numbers, and the filters around a work only pass its exception on.

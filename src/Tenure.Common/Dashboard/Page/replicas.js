@@ -13,6 +13,7 @@ function replicaCondition({ state: condition, report, aliveAt, crashes }) {
   if (condition === "Silent") return [`does not respond; last seen ${relative(aliveAt)}`, "bad"];
   if (crashes > 0) return [`${counted(crashes, "restart")} after a crash`, "bad"];
   if (report.problemCount > 0) return [counted(report.problemCount, "problem"), "bad"];
+  if (isOutage()) return ["unknown", "bad"];
   return condition === "Awaited" ? ["checking …", "warn"] : ["good", "good"];
 }
 

@@ -36,6 +36,19 @@ internal sealed record NameTable(IReadOnlyCollection<NameRow> Rows, IReadOnlyLis
             pages.Any(each => each.IsComplete && each.Member.Seat == member.Seat && each.Member.Token == member.Token);
     }
 
+    /// <summary>Adds the names of an earlier table that no member reports now. A name that moves is in no page for a moment.</summary>
+    public NameTable WithMissing(NameTable earlier, GroupState state, Func<MemberState, bool> hasLease)
+    {
+        return new([.. Rows, .. earlier.Rows.ExceptBy(Rows.Select(row => row.Name), row => row.Name).Select(Unreported)], Incomplete);
+
+        NameRow Unreported(NameRow row)
+        {
+            byte seat = state.Owners[state.Layout.PartitionOf(row.Name)];
+            MemberState? owner = state.Members.FirstOrDefault(member => member.Seat == seat && hasLease(member));
+            return new(row.Name, owner, owner is null ? NamePhase.Unowned : null) { Failures = row.Failures, Error = row.Error };
+        }
+    }
+
     /// <summary>Returns how many names a member owns; null if it does not report all of them.</summary>
     public int? CountOf(int seat) => Incomplete.Any(member => member.Seat == seat) ? null : _bySeat[seat].Count();
 

@@ -22,7 +22,7 @@ internal static class RestoredRecord
         {
             long began = Math.Min(remembered!.Pauses?[^1].From ?? now, now);
             corrected = remembered.IsPaused ? state.Pause(began) : state.Resume(Math.Min(remembered.PauseVersion!.Value, now));
-            corrected = corrected with { PauseVersion = remembered.PauseVersion };
+            corrected = corrected with { PauseVersion = remembered.PauseVersion, SharedPause = remembered.SharedPause };
         }
 
         // If the record lists lost ticks, another replica has been here, and the marks have done their work.

@@ -1,3 +1,4 @@
+using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 using Tenure.Records;
 using Tenure.Simulator.Clocks;
@@ -14,7 +15,7 @@ internal static class Internals
     {
         ScheduleState state = ScheduleFormat.ReadStored(stored.Span)
             ?? throw new InvalidOperationException($"The record of {job} cannot be read.");
-        return (new JobStatus(job, state), !state.IsRemoved);
+        return (new JobStatus(JobSnapshot.Of(job, state)), !state.IsRemoved);
     }
 
     /// <summary>Returns a record that names no set, and whose cursor is at the start of the audit.</summary>

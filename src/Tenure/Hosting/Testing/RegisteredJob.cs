@@ -34,5 +34,5 @@ internal sealed record RegisteredJob(HostedElection Hosted, JobSetWorkload Set, 
         };
     }
 
-    private string NameOf(Tick tick) => tick.ScheduleName is { } tenant ? JobDefinition.NameOf(Name, tenant) : Name;
+    private string NameOf(Tick tick) => tick.ScheduleName is { } tenant ? TenantJobName.Of(Name, tenant) : Name;
 }

@@ -15,15 +15,15 @@ internal sealed class JobInstruments
         SkippedTicks = meter.CreateCounter<long>(TenureDiagnostics.JobSkippedTicks, "{tick}", "Ticks that were missed and not run.");
         Gauge(TenureDiagnostics.JobLastRun, "When a job's last run started, in Unix time.", job => job.State?.Last?.Started);
         Gauge(TenureDiagnostics.JobLastSuccess, "When a job's last successful run ended, in Unix time.", job => job.LastSuccess);
-        Gauge(TenureDiagnostics.JobNextTick, "A job's next planned tick, in Unix time.", job => job.NextTick);
+        Gauge(TenureDiagnostics.JobNextTick, "A job's next planned tick, in Unix time.", NextTickOf);
         meter.CreateObservableGauge(
             TenureDiagnostics.JobFailedTicks, CountFailedTicks, "{tick}", "Failed ticks that were neither run again nor dismissed.");
 
         // Several hosts in one process can have the same job.
-        void Gauge(string name, string description, Func<JobReport, long?> instantOf) => meter.CreateObservableGauge(
+        void Gauge(string name, string description, Func<JobSnapshot, long?> instantOf) => meter.CreateObservableGauge(
             name,
-            () => from job in Reports().GroupBy(report => report.Job)
-                  let instant = instantOf(job.MaxBy(report => report.AsOf)!)
+            () => from job in Snapshots().GroupBy(snapshot => snapshot.Id)
+                  let instant = instantOf(job.MaxBy(snapshot => snapshot.State is null ? 0 : snapshot.Verdict.AsOf)!)
                   where instant is not null
                   select new Measurement<double>(instant.Value / 1000.0, TagOf(job.Key)),
             "s",
@@ -54,5 +54,7 @@ internal sealed class JobInstruments
 
     private static KeyValuePair<string, object?> TagOf(string job) => new(TenureDiagnostics.ElectionTag, job);
 
-    private static IEnumerable<JobReport> Reports() => Instruments.Default.Monitors<JobSetMonitor>().SelectMany(set => set.Reports());
+    private static long? NextTickOf(JobSnapshot job) => job.State is { IsPaused: false } state ? state.Next : null;
+
+    private static IEnumerable<JobSnapshot> Snapshots() => Instruments.Default.Monitors<JobSetMonitor>().SelectMany(set => set.Snapshots());
 }

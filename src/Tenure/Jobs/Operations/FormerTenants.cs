@@ -14,12 +14,12 @@ internal sealed class FormerTenants(IEnumerable<string> stored)
 
     private const int Samples = 16;
 
-    private readonly ILookup<string, string> _bySource = stored.ToLookup(name => JobDefinition.Split(name).Source);
+    private readonly ILookup<string, string> _bySource = stored.ToLookup(name => TenantJobName.Split(name).Source);
 
     /// <summary>Whether the catalogs are worth reading.</summary>
     public bool HasLargeSource => _bySource.Any(source => IsLarge(source.Key));
 
-    public bool IsOfLargeSource(string name) => IsLarge(JobDefinition.Split(name).Source);
+    public bool IsOfLargeSource(string name) => IsLarge(TenantJobName.Split(name).Source);
 
     /// <summary>Returns the stored names whose records must be read.</summary>
     /// <param name="catalogs">The names that each set of the store lists.</param>

@@ -10,12 +10,14 @@ internal sealed class JobHandle : IDisposable
     private const int MaxAttempts = 50;
 
     private readonly ILeaderElection _owner;
+    private readonly string _key;
     private readonly LeaderElection? _sibling;
     private Versioned<ScheduleState?> _seen = new(State: null, Version: null);
 
-    private JobHandle(ILeaderElection owner, string election)
+    private JobHandle(ILeaderElection owner, string election, string key)
     {
         _owner = owner;
+        _key = key;
         _sibling = election == owner.Name ? null : OpenSibling(election);
     }
 
@@ -26,27 +28,24 @@ internal sealed class JobHandle : IDisposable
     /// <summary>The record as it was last read or written; null if it does not exist.</summary>
     public ScheduleState? State => _seen.State;
 
-    private ScheduleDocument Record => field ??= new(Election);
+    /// <summary>Whether it is the record of all tenants of a job.</summary>
+    public bool IsWhole => _key == SharedPause.Key;
+
+    /// <summary>Throws if a state is not the one that the operator expects. No write of this handle replaces such a state.</summary>
+    public Action<ScheduleState?>? Condition { get; set; }
+
+    private ScheduleDocument Record => field ??= new(Election, _key);
 
     /// <summary>Reads the record of exactly this election, which may be an alias.</summary>
     /// <param name="owner">Any election at the job's service.</param>
     /// <param name="election">The name of the election.</param>
     /// <param name="cancellationToken">Ends the request.</param>
-    public static async Task<JobHandle> OpenAsync(
-        ILeaderElection owner, string election, CancellationToken cancellationToken)
-    {
-        JobHandle job = new(owner, election);
-        try
-        {
-            await job.RefreshAsync(cancellationToken);
-            return job;
-        }
-        catch
-        {
-            job.Dispose();
-            throw;
-        }
-    }
+    public static Task<JobHandle> OpenAsync(ILeaderElection owner, string election, CancellationToken cancellationToken) =>
+        OpenAsync(new(owner, election, ScheduleFormat.Key), cancellationToken);
+
+    /// <summary>Reads a record with another key than a job's.</summary>
+    public static Task<JobHandle> OpenAsync(ILeaderElection owner, string election, string key, CancellationToken cancellationToken) =>
+        OpenAsync(new(owner, election, key), cancellationToken);
 
     /// <summary>Returns false if the record has changed since it was read.</summary>
     public async Task<bool> TryWriteAsync(ScheduleState state, CancellationToken cancellationToken)
@@ -78,11 +77,20 @@ internal sealed class JobHandle : IDisposable
     public async Task ChangeAsync(
         Func<ScheduleState?, Task<ScheduleState?>> change, ActionTrace? trace, CancellationToken cancellationToken)
     {
-        await UpdateAsync(change, trace, cancellationToken);
+        // The announcement is also made without a write, because the caller may repeat a change whose announcement has failed.
         try
         {
-            // This is also done without a write, because the caller may repeat a change whose announcement has failed.
-            await UseCatalogAsync(catalog => catalog.AnnounceAsync([Name], cancellationToken));
+            await UpdateAsync(change, trace, cancellationToken);
+        }
+        catch (JobChangedException)
+        {
+            await AnnounceAsync().SuppressThrowing();
+            throw;
+        }
+
+        try
+        {
+            await AnnounceAsync();
         }
         catch (LeaderElectionException exception)
         {
@@ -91,6 +99,8 @@ internal sealed class JobHandle : IDisposable
                 exception.IsTransient,
                 exception);
         }
+
+        Task AnnounceAsync() => UseCatalogAsync(catalog => catalog.AnnounceAsync([Name], cancellationToken));
     }
 
     /// <inheritdoc cref="ClockCheck.ThrowUnlessRightAsync"/>
@@ -142,6 +152,20 @@ internal sealed class JobHandle : IDisposable
     public static LeaderElection? CandidateOf(ILeaderElection election) =>
         election as LeaderElection ?? (election.OpenRecord(ScheduleFormat.Key) as ServiceRecord)?.Owner;
 
+    private static async Task<JobHandle> OpenAsync(JobHandle job, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await job.RefreshAsync(cancellationToken);
+            return job;
+        }
+        catch
+        {
+            job.Dispose();
+            throw;
+        }
+    }
+
     private async Task UpdateAsync(
         Func<ScheduleState?, Task<ScheduleState?>> change, ActionTrace? trace, CancellationToken cancellationToken)
     {
@@ -150,6 +174,9 @@ internal sealed class JobHandle : IDisposable
         for (int attempt = 1; ; attempt++)
         {
             ScheduleState? before = State;
+
+            // A change since may be this call's own.
+            if (!mayHaveLanded) Condition?.Invoke(before);
             ScheduleState? next = await change(before);
             if (ReferenceEquals(next, before)) return;
             if (mayHaveLanded) throw Unknown("a response was lost, and the job has changed since", cause: null);
@@ -170,6 +197,9 @@ internal sealed class JobHandle : IDisposable
             }
 
             if (State?.AliasOf is not null) throw Retry("it was renamed during the change; try again");
+
+            // Another operator's action is not this one's success.
+            if (Condition is not null && !mayHaveLanded) continue;
             bool? hasHappened = State is null ? null : trace?.Invoke(before, State);
             if (hasHappened == true) return;
             if (hasHappened == false) mayHaveLanded = false;

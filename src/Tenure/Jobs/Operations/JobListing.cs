@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Tenure.Protocols.Schedules;
 using Tenure.Records;
@@ -8,7 +9,7 @@ namespace Tenure.Jobs;
 /// <remarks>The methods throw <see cref="LeaderElectionException"/> if the service does not respond.</remarks>
 /// <param name="Jobs">Also has those whose record cannot be used.</param>
 /// <param name="Unnamed">How many further records may be jobs, but have only a digest as their name.</param>
-internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0)
+internal sealed record JobListing(IReadOnlyList<JobSnapshot> Jobs, int Unnamed = 0)
 {
     private const int MaxJobs = 100_000;
     private const int MaxReads = 32;
@@ -64,21 +65,27 @@ internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0
     public static async Task<JobListing> OfAsync(LeaderElection owner, IEnumerable<string> names, CancellationToken cancellationToken) =>
         new(await ReadAsync(owner, names, readsLeaders: false, cancellationToken));
 
+    /// <summary>Returns a tenant's job as it is once a replica has copied the pauses of its whole job.</summary>
+    /// <param name="job">It has a record.</param>
+    /// <param name="whole">Null unless it is a tenant's job.</param>
+    public static JobSnapshot Follow(JobSnapshot job, ScheduleState? whole) => whole is null
+        ? job
+        : JobSnapshot.Of(job.Id, SharedPause.Follow(job.State!, whole)).WithLeader(job.Verdict.Leader) with { Source = SourceOf(job) };
+
     /// <summary>Reads each job that runs again, together with its leader.</summary>
     public async Task<JobListing> WithLeadersAsync(LeaderElection owner, CancellationToken cancellationToken)
     {
-        ILookup<bool, ListedJob> byRun = Jobs.ToLookup(job => job.Status?.State.Last is { Status: RunStatus.Running });
-        IEnumerable<string> running = byRun[true].Select(job => job.Status!.Election);
-        ListedJob[] read = await ReadAsync(owner, running, readsLeaders: true, cancellationToken);
+        ILookup<bool, JobSnapshot> byRun = Jobs.ToLookup(job => job.Verdict.IsRunning);
+        JobSnapshot[] read = await ReadAsync(owner, byRun[true].Select(job => job.Id), readsLeaders: true, cancellationToken);
         return this with { Jobs = [.. byRun[false].Concat(read).OrderBy(job => job.Name, StringComparer.Ordinal)] };
     }
 
     /// <summary>Returns the jobs that could be read, and logs the others.</summary>
     public IReadOnlyList<JobStatus> ToStatuses(ILogger logger)
     {
-        if (Jobs.Where(job => job.Status is null).ToArray() is [var first, ..] unreadable)
-            logger.JobsNotListed(unreadable.Length, first.Name, first.Error!);
-        return [.. Jobs.Select(job => job.Status).OfType<JobStatus>()];
+        if (Jobs.Where(job => job.State is null).ToArray() is [var first, ..] unreadable)
+            logger.JobsNotListed(unreadable.Length, first.Name, first.Note!);
+        return [.. Jobs.Where(job => job.State is not null).Select(job => new JobStatus(job))];
     }
 
     /// <summary>Returns the keys that are valid names. Anybody may have written a key.</summary>
@@ -120,30 +127,32 @@ internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0
         }
     }
 
-    private static async Task<ListedJob[]> ReadAsync(
+    private static string SourceOf(JobSnapshot job) => job.Set is null ? "" : TenantJobName.Split(job.Name).Source;
+
+    private static async Task<JobSnapshot[]> ReadAsync(
         LeaderElection owner, IEnumerable<string> names, bool readsLeaders, CancellationToken cancellationToken)
     {
-        List<ListedJob?> jobs = [];
+        ConcurrentDictionary<string, Lazy<Task<ScheduleState?>>> wholes = [];
+        List<JobSnapshot?> jobs = [];
         foreach (string[] batch in names.Chunk(MaxReads)) jobs.AddRange(await Task.WhenAll(batch.Select(ReadOneAsync)));
-        return [.. jobs.OfType<ListedJob>().OrderBy(job => job.Name, StringComparer.Ordinal)];
+        return [.. jobs.OfType<JobSnapshot>().OrderBy(job => job.Name, StringComparer.Ordinal)];
 
-        async Task<ListedJob?> ReadOneAsync(string name)
+        async Task<JobSnapshot?> ReadOneAsync(string name)
         {
             try
             {
-                using JobHandle job = await JobHandle.OpenAsync(owner, name, cancellationToken);
-                KnownLeader? leader = readsLeaders ? await job.ReadLeaderOfRunAsync(cancellationToken) : null;
-                if (job.State is not { AliasOf: null, IsRemoved: false } state) return null;
-                JobStatus status = new(name, state);
-                return new ListedJob(status.Name, status, Error: null, leader);
+                using JobHandle handle = await JobHandle.OpenAsync(owner, name, cancellationToken);
+                KnownLeader? leader = readsLeaders ? await handle.ReadLeaderOfRunAsync(cancellationToken) : null;
+                if (handle.State is not { AliasOf: null, IsRemoved: false } state) return null;
+                JobSnapshot job = JobSnapshot.Of(name, state).WithLeader(leader);
+                return Follow(job, await wholes.GetOrAdd(SourceOf(job), source => new(() => ReadWholeAsync(source))).Value);
             }
             catch (LeaderElectionException exception) when (!exception.IsTransient)
             {
-                return new ListedJob(name, Status: null, exception.Message);
+                return JobSnapshot.Unknown(name, JobProblem.Unreadable, exception.Message);
             }
         }
+
+        Task<ScheduleState?> ReadWholeAsync(string source) => WholeJob.FindAsync(owner, source, cancellationToken);
     }
 }
-
-/// <summary>A job with either its status, or the reason why its record cannot be used.</summary>
-internal sealed record ListedJob(string Name, JobStatus? Status, string? Error, KnownLeader? Leader = null);

@@ -17,6 +17,10 @@ internal interface IScheduleOwner
     /// <summary>Gets each state that the leader has read or written, before its next step.</summary>
     void OnObserved(ScheduleState? state, Leadership leadership);
 
+    /// <summary>Precedes the start of a tick. Returns what to write instead, such as the pause of a whole tenant job, or null.</summary>
+    Task<ScheduleState?> HoldBackAsync(ScheduleState state, long tick, CancellationToken cancellationToken) =>
+        Task.FromResult<ScheduleState?>(null);
+
     /// <summary>The record has got another schedule during a run, or a report of one.</summary>
     void OnConflict()
     {

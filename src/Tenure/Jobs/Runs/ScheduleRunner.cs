@@ -187,6 +187,8 @@ internal sealed class ScheduleRunner
                         return (step, seen);
                     }
 
+                    if (seen.State is { } stored && state.Last is { Status: RunStatus.Running } start)
+                        state = await _owner.HoldBackAsync(stored, start.Tick, givenUp.Token) ?? state;
                     seen = await _record.TryWriteAsync(state, seen.Version, givenUp.Token);
                     // One conflict is normal: an operator has written during the run.
                     if (seen is null && ++refused > 2) await backoff.PauseAsync(givenUp.Token);
@@ -260,7 +262,7 @@ internal sealed class ScheduleRunner
         using TickRun tickRun = new(_election, leadership, stop) { IsCommand = RunsCommands };
         using RunWatch watch = new(_election, _record, seen);
         tickRun.IsRetried = IsRetried;
-        watch.Watch(CheckForConflict, () => tickRun.Abort("a cancellation by an operator"));
+        watch.Watch(CheckForConflict, () => tickRun.Abort(RunText.Cancellation));
         if (_plan.NeedsHeartbeat) watch.SendHeartbeats(_clock);
         using RunScope scope = _journal.Started(run, leadership.Token.Number);
         using OutputWriter? output = _history?.StartOutput(seen.State);

@@ -58,6 +58,10 @@ internal sealed class JobCatalog(LeaderElection set)
     public Task TryCreateAsync(CancellationToken cancellationToken) =>
         _changes.TryWriteAsync(NoChanges(), expected: null, cancellationToken);
 
+    /// <summary>Returns null if nothing was announced yet.</summary>
+    public async Task<CatalogState?> ReadChangesAsync(CancellationToken cancellationToken) =>
+        (await _changes.ReadAsync(cancellationToken)).State;
+
     /// <summary>Makes the replicas read these jobs. Call it after the write.</summary>
     public Task AnnounceAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken) =>
         _changes.UpdateAsync(seen => (seen.State ?? NoChanges()).WithChanges(names), cancellationToken);

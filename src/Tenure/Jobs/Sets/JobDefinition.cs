@@ -28,6 +28,9 @@ internal sealed record JobDefinition(
     /// <summary>Returns <see cref="OnDemandRules.IsInDoubt"/>; null unless the schedule is editable.</summary>
     public Func<bool>? IsInDoubt { get; init; }
 
+    /// <summary>Has the pause of all tenants; null unless it is a tenant's job.</summary>
+    public TenantJobWatch? Whole { get; init; }
+
     /// <inheritdoc cref="NamedSchedule.Rejection"/>
     public string? Rejection { get; init; }
 
@@ -38,30 +41,23 @@ internal sealed record JobDefinition(
     public bool StaysStored { get; init; }
 
     public string? FormerName =>
-        Options.FormerName is { } former && ScheduleName is not null ? NameOf(former, ScheduleName) : Options.FormerName;
+        Options.FormerName is { } former && ScheduleName is not null ? TenantJobName.Of(former, ScheduleName) : Options.FormerName;
 
     public SchedulePlan? PlanIn(string set, string election) =>
         Plan is null ? null : Plan with { Set = set, Election = election, Name = election == Name ? null : Name };
 
+    /// <summary>Returns the first record of a template's whole job.</summary>
+    public ScheduleState NewRecordIn(LeaderElection set)
+    {
+        SchedulePlan plan = Plan ?? Options.ToPlan(set);
+        return SharedPause.NewRecord(plan.Expression, plan.TimeZone, set.Name);
+    }
+
     /// <summary>Whether a template can have a job for this name of its source.</summary>
     public bool Accepts(string? name) => !HasTenants
         || (FencingToken.IsName(name) && name.Length <= MaxTenantLength && OptionRules.IsUnicode(name)
-            && NameOf(Name, name).Length <= MaxNameLength);
+            && TenantJobName.Of(Name, name).Length <= MaxNameLength);
 
     /// <summary>Returns a template's job for a name of its source.</summary>
-    public JobDefinition For(string name) => HasTenants ? this with { Name = NameOf(Name, name), ScheduleName = name } : this;
-
-    /// <summary>The parts that <see cref="NameOf"/> has joined. The tenant stays encoded. Without a colon, the source is empty.</summary>
-    public static (string Source, string Tenant) Split(string name) =>
-        name.LastIndexOf(':') is >= 0 and var colon ? (name[..colon], name[(colon + 1)..]) : ("", name);
-
-    /// <summary>
-    /// Returns the name of a tenant's job, with the tenant encoded. A slash would make one election part of another on etcd, and a colon
-    /// would make the name ambiguous. On stores such as Redis, <c>a.record.schedule</c> is the name of the record of <c>a</c>.
-    /// </summary>
-    public static string NameOf(string job, string scheduleName) => $"{job}:" + scheduleName
-        .Replace("%", "%25", StringComparison.Ordinal)
-        .Replace("/", "%2F", StringComparison.Ordinal)
-        .Replace(":", "%3A", StringComparison.Ordinal)
-        .Replace(".record.", "%2Erecord%2E", StringComparison.Ordinal);
+    public JobDefinition For(string name) => HasTenants ? this with { Name = TenantJobName.Of(Name, name), ScheduleName = name } : this;
 }

@@ -10,9 +10,6 @@ namespace Tenure;
 /// <remarks>The methods throw <see cref="LeaderElectionException"/> if the service cannot be reached.</remarks>
 public sealed class JobSet
 {
-    /// <summary>How many jobs without code an overview reads. It lists further ones by their names alone.</summary>
-    private const int MaxUnregistered = 50;
-
     private readonly LeaderElection _election;
     private readonly JobCatalog _catalog;
     private readonly TimeProvider _clock;
@@ -37,6 +34,7 @@ public sealed class JobSet
     public string Name => _election.Name;
 
     /// <summary>Opens a job by its name. It sends nothing yet, so it does not check that the job exists.</summary>
+    /// <remarks>The name of a tenant job stands for all of its tenants, which you can pause and resume together.</remarks>
     public ScheduledJob GetJob(string name)
     {
         FencingToken.ThrowIfNotName(name, nameof(name));
@@ -50,7 +48,7 @@ public sealed class JobSet
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentException.ThrowIfNullOrEmpty(scheduleName);
-        return GetJob(JobDefinition.NameOf(name, scheduleName));
+        return GetJob(TenantJobName.Of(name, scheduleName));
     }
 
     /// <summary>
@@ -81,37 +79,9 @@ public sealed class JobSet
     internal SchedulePlan? FindPlan(string name) =>
         FindDeclared(name) is { } job ? job.Definition.PlanIn(Name, job.Election ?? job.Definition.FormerName!) : null;
 
-    /// <summary>Returns this host's jobs as it last saw them. It sends nothing.</summary>
-    internal IEnumerable<JobOverview> GetOverview() => _hosted!.Dispatcher.GetJobs().Select(_hosted.Monitor.Overview);
-
-    /// <summary>Reads the jobs that only the catalog has.</summary>
-    /// <param name="disabledSources">The names of this host's disabled tenant jobs, which declare their tenants.</param>
-    /// <param name="cancellationToken">Ends the requests.</param>
-    internal async Task<IReadOnlyList<JobOverview>> ReadUnregisteredAsync(
-        IReadOnlySet<string> disabledSources, CancellationToken cancellationToken)
-    {
-        JobDispatcher dispatcher = _hosted!.Dispatcher;
-        IEnumerable<string> others = (await _catalog.ReadNamesAsync(cancellationToken)).Where(name => dispatcher.Find(name) is null);
-        JobOverview?[] unregistered = await Task.WhenAll(others.OrderByDescending(IsDeclared).Select(ReadAsync));
-        return [.. unregistered.OfType<JobOverview>()];
-
-        bool IsDeclared(string name) => disabledSources.Contains(JobDefinition.Split(name).Source);
-
-        async Task<JobOverview?> ReadAsync(string name, int index)
-        {
-            JobOverview job = new(name, State: null, IsRegistered: IsDeclared(name), IsEnabled: !IsDeclared(name), Finding: null);
-            if (index >= MaxUnregistered) return job;
-            try
-            {
-                JobSnapshot read = await GetJob(name).GetSnapshotAsync(cancellationToken);
-                return read.State is null ? null : job.With(read);
-            }
-            catch (LeaderElectionException exception)
-            {
-                return job with { Finding = new(JobProblem.Unreadable, exception.Message) };
-            }
-        }
-    }
+    /// <summary>Returns null unless this host declares a job with tenants under this name.</summary>
+    internal JobDefinition? FindTenantJob(string name) =>
+        _hosted?.Declared.GetValueOrDefault(name) is { HasTenants: true } job ? job : null;
 
     /// <param name="read">Reads sources in this host, and returns the job to report on.</param>
     /// <param name="cancellationToken">Ends the announcement.</param>

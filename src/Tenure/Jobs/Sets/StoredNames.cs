@@ -51,7 +51,7 @@ internal sealed class StoredNames(JobDispatcher dispatcher, JobDefinition templa
         }
     }
 
-    private static string SourceOf(string job) => JobDefinition.Split(job).Source;
+    private static string SourceOf(string job) => TenantJobName.Split(job).Source;
 
     /// <summary>
     /// Whether a job belongs to this source, under any of the source's names. A job that this replica has may have been renamed into the
@@ -61,7 +61,7 @@ internal sealed class StoredNames(JobDispatcher dispatcher, JobDefinition templa
         dispatcher.Find(job) is { } declared ? SourceOf(declared.Name) == template.Name : _sources.Contains(SourceOf(job));
 
     private bool IsListed(string job) =>
-        (dispatcher.Find(job) ?? dispatcher.Find($"{template.Name}:{JobDefinition.Split(job).Tenant}")) is not null;
+        (dispatcher.Find(job) ?? dispatcher.Find($"{template.Name}:{TenantJobName.Split(job).Tenant}")) is not null;
 
     private async Task CompareAsync(bool isListEmpty, CancellationToken stopping)
     {
@@ -74,7 +74,7 @@ internal sealed class StoredNames(JobDispatcher dispatcher, JobDefinition templa
 
         // A crash can leave a removed job in the catalog, and a renamed tenant is there under its first name.
         bool lacksOverHalf = 2 * lost.Length > stored.Length;
-        IReadOnlyList<ListedJob> samples = lacksOverHalf ? await SampleAsync(lost, stopping) : [];
+        IReadOnlyList<JobSnapshot> samples = lacksOverHalf ? await SampleAsync(lost, stopping) : [];
         samples = [.. samples.Where(job => !IsListed(job.Name))];
         bool isSuspect = samples.Count > 0 || (lacksOverHalf && lost.Length > MaxSamples);
         string? message = isSuspect ? Describe(lost.Length, stored.Length, samples is [var first, ..] ? first.Name : lost[^1]) : null;
@@ -90,7 +90,7 @@ internal sealed class StoredNames(JobDispatcher dispatcher, JobDefinition templa
         $"lacks {lost} of the {stored} names whose jobs are stored, such as '{example}', so these get no run on this replica. "
         + "Correct the source. Remove a job only if its name has left for good, because that skips its ticks";
 
-    private bool IsUnattended(ListedJob job) => JobVerdict.Of(job.Status?.State, dispatcher.Now, dispatcher.Grace).IsUnattended;
+    private bool IsUnattended(JobSnapshot job) => JobVerdict.Of(job.State, dispatcher.Now, dispatcher.Grace).IsUnattended;
 
     /// <summary>
     /// Finds this source's former names in a sample of the unknown jobs' records. Once the application has dropped its <c>FormerName</c>,
@@ -107,7 +107,7 @@ internal sealed class StoredNames(JobDispatcher dispatcher, JobDefinition templa
         }
     }
 
-    private async Task<IReadOnlyList<ListedJob>> SampleAsync(IEnumerable<string> jobs, CancellationToken stopping) =>
+    private async Task<IReadOnlyList<JobSnapshot>> SampleAsync(IEnumerable<string> jobs, CancellationToken stopping) =>
         (await JobListing.OfAsync(dispatcher.Set, jobs.Take(MaxSamples), stopping)).Jobs;
 
     private async Task TryAsync(Func<Task> requests)

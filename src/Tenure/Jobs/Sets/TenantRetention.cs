@@ -69,7 +69,7 @@ internal sealed class TenantRetention(JobDispatcher dispatcher, TimeSpan period,
         return problem;
     }
 
-    private bool MayHaveLeft(string name) => JobDefinition.Split(name).Source.Length > 0 && dispatcher.Find(name) is null;
+    private bool MayHaveLeft(string name) => TenantJobName.Split(name).Source.Length > 0 && dispatcher.Find(name) is null;
 
     private async Task<bool> TryForgetAsync(string name, CancellationToken stopping)
     {

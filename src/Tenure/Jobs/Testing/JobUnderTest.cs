@@ -52,9 +52,11 @@ internal sealed record JobUnderTest(JobDispatcher Set, string Name, string? Form
         return !isDue && !Pauses.IsDue(state) && state is { IsRequested: false, IsRemoved: false, Last: not { Status: RunStatus.Running } };
     }
 
-    /// <summary>Whether this host is about to store its schedule. It cannot while a leader keeps another one.</summary>
+    /// <summary>Whether this host is about to store a pause or its schedule. It cannot while a leader keeps another one.</summary>
     private async Task<bool> WillChangeAsync(JobHandle job, ScheduleState state, CancellationToken cancellationToken)
     {
+        string source = InSet?.Definition.Whole is null ? "" : TenantJobName.Split(Name).Source;
+        if (!ReferenceEquals(SharedPause.Follow(state, await WholeJob.FindAsync(Set.Set, source, cancellationToken)), state)) return true;
         bool isReplaced = InSet is { Known: { Rules.IsReplaced: true } known } own && ReferenceEquals(known.RulesFor, own.Definition);
         if (isReplaced || !ScheduleConflict.Differs(Plan, state)) return false;
 

@@ -32,7 +32,7 @@ internal abstract record Difference(string Election, string Kind)
     /// <param name="Election">The job's election.</param>
     /// <param name="Lost">All lost ticks.</param>
     /// <param name="Unlisted">The losses that the record does not list yet.</param>
-    public sealed record EffectsLost(string Election, LostTicks Lost, Loss[] Unlisted) : Difference(Election, JobReport.EffectsLost)
+    public sealed record EffectsLost(string Election, LostTicks Lost, Loss[] Unlisted) : Difference(Election, JobFinding.EffectsLost)
     {
         public override string Text => RunText.Lost(Lost);
     }

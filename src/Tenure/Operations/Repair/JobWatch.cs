@@ -72,8 +72,8 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
     private string AdviceFor(Difference difference) => (difference, _comparison.FileOfElections) switch
     {
         (Difference.EffectsLost, { } file) =>
-            $"If you deleted the database to start again, stop all replicas and delete '{file}' too. {JobReport.AdviceForLostTicks}",
-        (Difference.EffectsLost, _) => JobReport.AdviceForLostTicks,
+            $"If you deleted the database to start again, stop all replicas and delete '{file}' too. {JobFinding.AdviceForLostTicks}",
+        (Difference.EffectsLost, _) => JobFinding.AdviceForLostTicks,
         _ => Advice,
     };
 

@@ -90,7 +90,7 @@ internal sealed class RepairPlanner(RepairChoices choices)
         }
         catch (LeaderElectionException exception) when (exception.IsDamage)
         {
-            lock (_steps) _steps.Add(new RepairStep(target, election, JobReport.Unreadable, exception.Message, "nothing"));
+            lock (_steps) _steps.Add(new RepairStep(target, election, JobFinding.Unreadable, exception.Message, "nothing"));
             return new Subject(election, State: null);
         }
     }

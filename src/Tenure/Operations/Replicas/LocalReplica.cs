@@ -2,6 +2,7 @@ using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
 
 namespace Tenure.Replicas;
 
@@ -38,7 +39,8 @@ internal sealed class LocalReplica
 
     /// <summary>The elections that may have a <see cref="ReplicaDocument"/>. A worker may share only some of them with the page.</summary>
     public IEnumerable<HostedElection> ListOwners => Hosted
-        .OrderBy(hosted => !hosted.Registration.HasManyElections)
+        .OrderBy(hosted => !hosted.Registration.IsApplication)
+        .ThenBy(hosted => !hosted.Registration.HasManyElections)
         .ThenBy(hosted => hosted.Registration.Workload is null)
         .Take(MaxLists);
 
@@ -46,7 +48,7 @@ internal sealed class LocalReplica
     public IEnumerable<ReportedProblem> Problems =>
         from hosted in Hosted
         from problem in hosted.Election.Health.GetStatus().ProblemsAndWarnings
-        where problem.Kind != JobSetMonitor.Invalid && !JobReport.ProblemKinds.Contains(problem.Kind)
+        where !JobFinding.Kinds.Contains(problem.Kind)
         select new ReportedProblem(hosted.Name, problem.Kind, OneLine.Of(problem.Message));
 
     private IEnumerable<ReportedLeadership> Leaderships =>
@@ -55,12 +57,38 @@ internal sealed class LocalReplica
         where leadership is not null
         select new ReportedLeadership(hosted.Name, leadership.Token.Number, hosted.Election.Health.LeadsSince);
 
-    private IEnumerable<string> FailedJobs =>
-        from hosted in Hosted
-        where hosted.Registration.Workload is JobSetWorkload
-        from job in hosted.GetService<JobSet>().GetOverview()
-        where job.IsEnabled && (job.Finding is not null || job.State?.FailedTicks is not null)
-        select job.Name;
+    /// <summary>Returns null if this host has no jobs under that name.</summary>
+    public static HostedJobSet? JobsOf(HostedElection hosted) =>
+        hosted.Registration.Workload is JobSetWorkload ? hosted.GetService<HostedJobSet>() : null;
+
+    /// <summary>Returns null for a registration that the page does not list by itself, such as a job set.</summary>
+    public static string? KindOf(Registration registration) => registration switch
+    {
+        { HasPartitions: true } => ReportedWork.Group,
+        { HasManyElections: false, IsIdle: false } => ReportedWork.Election,
+        _ => null,
+    };
+
+    /// <summary>Returns what this host has of an application, however much that is.</summary>
+    public ReportedApplication DescribeApplication(HostedElection application)
+    {
+        HostedJobSet? set = JobsOf(application);
+        IEnumerable<ReportedWork> works =
+            from hosted in Hosted
+            let kind = KindOf(hosted.Registration)
+            where kind is not null && (hosted.Registration.Application?.Name ?? application.Name) == application.Name
+            select new ReportedWork(hosted.Name, kind, IsEnabled: true);
+        IEnumerable<ReportedWork> jobs =
+            from job in set?.Declared.Values.AsEnumerable() ?? []
+            orderby job.HasTenants descending
+            select new ReportedWork(job.Name, job.HasTenants ? ReportedWork.TenantJob : ReportedWork.Job, job.Options.Enabled);
+        IEnumerable<ReportedFinding> findings =
+            from job in set?.Dispatcher.GetJobs() ?? []
+            from finding in set!.Monitor.OwnFindingsOf(job)
+            where finding.Problem != JobProblem.Unreadable
+            select new ReportedFinding(job.Election ?? job.Name, finding.Problem == JobProblem.Invalid, finding.Message);
+        return new([.. works, .. jobs], IsComplete: true, [.. findings]);
+    }
 
     /// <param name="quotesExceptions">Whether all problems have their messages.</param>
     public ReplicaReport Describe(bool quotesExceptions)
@@ -78,7 +106,6 @@ internal sealed class LocalReplica
             [.. problems.Select(problem => problem with { Message = MessageOf(problem) })],
             [.. Leaderships],
             [.. Hosted.SelectMany(hosted => hosted.Election.Journal.RefusedWrites?.All() ?? []).OrderByDescending(row => row.Last)],
-            [.. FailedJobs.Order(StringComparer.Ordinal)],
             WantsMessages);
         return report.WithAtMost(ReplicaReport.MaxItems);
 

@@ -13,7 +13,11 @@ internal sealed class ReplicaDocument(LeaderElection election) : EntryListDocume
     protected override ReplicaEntry[] ParseEntries(ReadOnlySpan<byte> content)
     {
         ReplicaEntry?[] entries = JsonSerializer.Deserialize(content, ReplicaJson.Default.StoredReplicas)?.Replicas ?? [];
-        return [.. entries.OfType<ReplicaEntry>().Where(entry => entry.Report.IsValid()).Take(MaxEntries)];
+        return [.. entries.OfType<ReplicaEntry>().Select(WithWorks).Where(entry => entry.Report.IsValid()).Take(MaxEntries)];
+
+        ReplicaEntry WithWorks(ReplicaEntry entry) => entry.Report.Declares is { SameAs: { } index } own
+            ? With(entry, own with { Works = entries.ElementAtOrDefault(index)?.Report.Declares?.Works ?? [], SameAs = null })
+            : entry;
     }
 
     /// <summary>Shortens the longest lists of all reports until they fit.</summary>
@@ -21,11 +25,23 @@ internal sealed class ReplicaDocument(LeaderElection election) : EntryListDocume
     {
         for (int items = ReplicaReport.MaxItems; ; items /= 2)
         {
-            StoredReplicas stored = new(CurrentFormat, [.. state.Select(entry => entry with { Report = entry.Report.WithAtMost(items) })]);
+            ReplicaEntry[] entries = [.. state.Select(entry => entry with { Report = entry.Report.WithAtMost(items) })];
+            StoredReplicas stored = new(CurrentFormat, [.. entries.Select((_, index) => WithoutRepetition(entries, index))]);
             byte[] content = JsonSerializer.SerializeToUtf8Bytes(stored, ReplicaJson.Default.StoredReplicas);
             if (content.Length <= ServiceRecord.MaxContentLength || items == 0) return content;
         }
     }
+
+    /// <summary>Most replicas have the same code, and each response writes the whole record.</summary>
+    private static ReplicaEntry WithoutRepetition(ReplicaEntry[] entries, int index)
+    {
+        if (entries[index].Report.Declares is not { Works: [_, ..] } own) return entries[index];
+        int first = Array.FindIndex(entries, other => other.Report.Declares?.Works.SequenceEqual(own.Works) == true);
+        return first < index ? With(entries[index], own with { Works = [], SameAs = first }) : entries[index];
+    }
+
+    private static ReplicaEntry With(ReplicaEntry entry, ReportedApplication declared) =>
+        entry with { Report = entry.Report with { Declares = declared } };
 }
 
 internal sealed record StoredReplicas(int Format, ReplicaEntry?[] Replicas);

@@ -5,24 +5,43 @@ namespace Tenure.Replicas;
 /// <param name="RequestedAt">The time of the request to which it has not responded yet.</param>
 internal sealed record ReplicaEntry(ReplicaReport Report, DateTimeOffset AliveAt, DateTimeOffset? RequestedAt)
 {
-    private static readonly TimeSpan RequestInterval = TimeSpan.FromSeconds(10);
+    /// <summary>How often a replica reads the record while nobody has the page open, and otherwise.</summary>
+    public static readonly TimeSpan IdlePoll = TimeSpan.FromSeconds(10), ActivePoll = TimeSpan.FromSeconds(2);
 
-    /// <summary>Enough for two polls of an idle replica.</summary>
-    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(25);
+    /// <summary>How long after a request somebody probably still has the page open.</summary>
+    public static readonly TimeSpan ActiveTime = TimeSpan.FromSeconds(30);
+
+    /// <summary>All replicas respond in one record, so a longer list gets more time.</summary>
+    private const int ReplicasPerPoll = 10;
+
+    private static readonly TimeSpan RequestInterval = TimeSpan.FromSeconds(3);
+
+    /// <summary>How much longer than one poll a response may take.</summary>
+    private static readonly TimeSpan ResponseTime = TimeSpan.FromSeconds(4);
+
+    /// <summary>How long a response counts as current. A script may ask less often than the page.</summary>
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(25);
 
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(10);
 
     public bool IsExpired(DateTimeOffset now) => IsOlder(RequestedAt, Retention, now);
 
-    public ReplicaState StateAt(DateTimeOffset now)
+    /// <param name="now">The reader's clock.</param>
+    /// <param name="replicas">The length of the list.</param>
+    public ReplicaState StateAt(DateTimeOffset now, int replicas)
     {
-        if (IsOlder(RequestedAt, ResponseTimeout, now)) return ReplicaState.Silent;
-        return IsOlder(AliveAt, ResponseTimeout, now) ? ReplicaState.Awaited : ReplicaState.Running;
+        TimeSpan poll = IsOlder(AliveAt, MaxAge, RequestedAt ?? now) ? IdlePoll : ActivePoll;
+        if (IsOlder(RequestedAt, poll + (ResponseTime * PaceOf(replicas)), now)) return ReplicaState.Silent;
+        bool isLate = IsOlder(RequestedAt, ResponseTime * PaceOf(replicas), now);
+        return isLate || IsOlder(AliveAt, MaxAge * PaceOf(replicas), now) ? ReplicaState.Awaited : ReplicaState.Running;
     }
 
-    public bool NeedsRequest(DateTimeOffset now) => RequestedAt is null && IsOlder(AliveAt, RequestInterval, now);
+    public bool NeedsRequest(DateTimeOffset now, int replicas) =>
+        RequestedAt is null && IsOlder(AliveAt, RequestInterval * PaceOf(replicas), now);
 
     public ReplicaEntry WithRequest(DateTimeOffset now) => this with { RequestedAt = RequestedAt ?? now };
+
+    private static int PaceOf(int replicas) => Math.Max(1, replicas / ReplicasPerPoll);
 
     /// <summary>
     /// Whether a time differs from the present by more than the limit, in either direction. A time that a wrong clock has put into the

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Tenure.Dashboard;
 
 namespace Tenure.Replicas;
@@ -6,7 +7,6 @@ namespace Tenure.Replicas;
 /// <param name="Id">Identifies the host, because names need not be unique.</param>
 /// <param name="Names">The ids of its candidates, without their addresses. Usually they all have the same one.</param>
 /// <param name="ProblemCount">Also counts the problems for which the record has no room.</param>
-/// <param name="FailedJobs">Some jobs of its sets that need attention, for the page of a replica that does not run them.</param>
 /// <param name="WantsMessages">Whether its page lets all replicas store the messages of exceptions.</param>
 internal sealed record ReplicaReport(
     Guid Id,
@@ -19,10 +19,16 @@ internal sealed record ReplicaReport(
     ReportedProblem[] Problems,
     ReportedLeadership[] Leaderships,
     RefusedRow[] Refused,
-    string[] FailedJobs,
     bool WantsMessages)
 {
     public const int MaxItems = 100;
+
+    /// <summary>Version 0.1.1212 refuses a report without this list.</summary>
+    public string[] FailedJobs { get; } = [];
+
+    /// <summary>Null unless the list is that of an application. Version 0.1.1212 drops it from all entries.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ReportedApplication? Declares { get; init; }
 
     public ReplicaReport WithAtMost(int items) => this with
     {
@@ -30,7 +36,7 @@ internal sealed record ReplicaReport(
         Problems = [.. Problems.Take(items)],
         Leaderships = [.. Leaderships.Take(items)],
         Refused = [.. Refused.Take(items)],
-        FailedJobs = [.. FailedJobs.Take(items)],
+        Declares = Declares?.WithAtMost(items),
     };
 
     /// <summary>Messages do not count, because some contain a duration, and would cause a write at each poll.</summary>
@@ -38,12 +44,12 @@ internal sealed record ReplicaReport(
         Problems.Select(KeyOf).SequenceEqual(other.Problems.Select(KeyOf))
         && Leaderships.SequenceEqual(other.Leaderships)
         && Refused.SequenceEqual(other.Refused)
-        && FailedJobs.SequenceEqual(other.FailedJobs);
+        && (Declares?.Findings ?? []).SequenceEqual(other.Declares?.Findings ?? []);
 
     /// <summary>Whether the report has a name, and no null in its lists. The serializer does not check the elements of arrays.</summary>
     public bool IsValid()
     {
-        object?[] items = [.. Names, .. Problems, .. Leaderships, .. Refused, .. FailedJobs];
+        object?[] items = [.. Names, .. Problems, .. Leaderships, .. Refused, .. Declares?.Works ?? [], .. Declares?.Findings ?? []];
         return Names.Length > 0 && items.All(item => item is not null);
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -6,17 +7,11 @@ using Microsoft.Extensions.Logging;
 namespace Tenure.Replicas;
 
 /// <summary>
-/// Keeps a host's entry in one <see cref="ReplicaDocument"/>, if the application has a dashboard. It writes only after a change
-/// or a request. Its failures reach neither a work nor the health check.
+/// Keeps a host's entry in the <see cref="ReplicaDocument"/> of each of its applications, or else in that of one election, if there is a
+/// dashboard. It writes only after a change or a request. Its failures reach neither a work nor the health check.
 /// </summary>
 internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
 {
-    private static readonly TimeSpan IdlePoll = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan ActivePoll = TimeSpan.FromSeconds(2);
-
-    /// <summary>How long after a request somebody probably still has the page open.</summary>
-    private static readonly TimeSpan ActiveTime = TimeSpan.FromSeconds(30);
-
     /// <summary>A dashboard usually comes with a deployment, so the search for its list soon becomes rare.</summary>
     private static readonly TimeSpan MinSearchPause = TimeSpan.FromSeconds(5);
 
@@ -31,9 +26,12 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
 
     private readonly CancellationTokenSource _disposed = new();
     private readonly HashSet<string> _refused = [];
-    private volatile HostedElection? _listOwner;
-    private ReplicaReport? _written;
+
+    /// <summary>The lists that this host has joined, with its last report in each.</summary>
+    private readonly ConcurrentDictionary<HostedElection, ReplicaReport?> _joined = [];
+
     private long _requestedAt;
+    private bool _hasReported;
     private int _isStarted;
 
     public LocalReplica Replica { get; } = new(services);
@@ -51,7 +49,7 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
         // The entry is removed while the works drain. After this callback, the host disposes of the backend.
         lifetime.ApplicationStopped.Register(() =>
         {
-            if (_listOwner is not null) Task.WaitAny([reports], LeaveTimeout);
+            if (!_joined.IsEmpty) Task.WaitAny([reports], LeaveTimeout);
         });
     }
 
@@ -65,22 +63,26 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
         {
             // Describing thousands of jobs must not hold up the threads that renew leases.
             await await _runtime.RunBlocking(() => PollAsync(ended.Token));
-            if (_listOwner is null) pause = (pause + pause + MinSearchPause).AtMost(MaxSearchPause);
-            else pause = Stopwatch.GetElapsedTime(_requestedAt) < ActiveTime ? ActivePoll : IdlePoll;
+            if (_joined.IsEmpty) pause = (pause + pause + MinSearchPause).AtMost(MaxSearchPause);
+            else pause = Stopwatch.GetElapsedTime(_requestedAt) < ReplicaEntry.ActiveTime ? ReplicaEntry.ActivePoll : ReplicaEntry.IdlePoll;
         }
 
-        if (_listOwner is { } owner) await TryAsync(owner, LeaveAsync, _disposed.Token);
+        foreach (HostedElection owner in _joined.Keys) await TryAsync(owner, LeaveAsync, _disposed.Token);
     }
 
     private async Task PollAsync(CancellationToken ended)
     {
-        foreach (HostedElection owner in _listOwner is { } known ? [known] : Replica.ListOwners)
+        // A host without work has nothing to report.
+        if (!HasDashboard && Replica.Hosted.All(hosted => hosted.Registration.Workload is null)) return;
+        bool isSearching = _joined.IsEmpty;
+        foreach (HostedElection owner in Replica.ListOwners)
         {
-            // A host without work has nothing to report. Repeated refusals would fill an audit log.
-            bool isSkipped = owner.Registration.Workload is null || (_written is null && _refused.Contains(owner.Name));
-            if (isSkipped && !HasDashboard) continue;
-            if (_listOwner is null || _listOwner == owner) await TryAsync(owner, ReportAsync, ended);
-            else if (HasDashboard) await TryAsync(owner, CreateAsync, ended);
+            // Repeated refusals would fill an audit log.
+            bool isRefused = _refused.Contains(owner.Name) && !_hasReported;
+            if (!HasDashboard && (isRefused || owner.Registration is { Workload: null, IsApplication: false })) continue;
+            bool reports = _joined.IsEmpty || _joined.ContainsKey(owner) || owner.Registration.IsApplication;
+            if (reports) await TryAsync(owner, ReportAsync, ended);
+            else if (HasDashboard && isSearching) await TryAsync(owner, CreateAsync, ended);
         }
     }
 
@@ -99,10 +101,10 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
 
             // The election's own requests report an outage, and an application without a dashboard needs no permission.
             bool isRefused = exception is NotSupportedException or LeaderElectionException { IsTransient: false };
-            bool warns = isRefused && _refused.Add(owner.Name) && (HasDashboard || _listOwner == owner);
+            bool warns = isRefused && _refused.Add(owner.Name) && (HasDashboard || _joined.ContainsKey(owner));
             string failure = OneLine.Of(exception.Message);
             owner.Logger.ReplicaNotReported(warns ? LogLevel.Warning : LogLevel.Debug, owner.Name, failure);
-            if (isRefused && _listOwner == owner) _listOwner = null;
+            if (isRefused) _joined.TryRemove(owner, out _);
         }
     }
 
@@ -111,27 +113,33 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
 
     private async Task ReportAsync(HostedElection owner, CancellationToken cancellationToken)
     {
-        ReplicaReport? report = null;
+        ReplicaReport? written = _joined.GetValueOrDefault(owner), report = null;
         await new ReplicaDocument(owner.Election).UpdateAsync(WithOwnEntry, cancellationToken);
-        _written = report;
+        if (report is null) _joined.TryRemove(owner, out _);
+        else _joined[owner] = report;
+        _hasReported |= report is not null;
 
         ReplicaEntry[]? WithOwnEntry(Versioned<ReplicaEntry[]> seen)
         {
-            _listOwner = seen.Version is not null || HasDashboard ? owner : null;
-            if (_listOwner is null) return null;
+            if (seen.Version is null && !HasDashboard) return null;
+            _joined.TryAdd(owner, null);
 
             DateTimeOffset now = Replica.Now;
             ReplicaEntry? own = seen.State.FirstOrDefault(IsOwn);
             // Only a replica that joins drops entries. With a wrong clock, it would otherwise do so at each response.
             ReplicaEntry[] others = [.. seen.State.Where(entry => own is null ? !entry.IsExpired(now) : !IsOwn(entry))];
-            bool othersWantMessages = others.Any(entry => entry.Report.WantsMessages && entry.StateAt(now) != ReplicaState.Silent);
-            report = Replica.Describe(Replica.WantsMessages || othersWantMessages);
+            bool othersWantMessages =
+                others.Any(entry => entry.Report.WantsMessages && entry.StateAt(now, seen.State.Length) != ReplicaState.Silent);
+            report = Replica.Describe(Replica.WantsMessages || othersWantMessages) with
+            {
+                Declares = owner.Registration.IsApplication ? Replica.DescribeApplication(owner).WithAtMost(ReplicaReport.MaxItems) : null,
+            };
             bool isRequested = own is not { RequestedAt: null };
-            if (others.Length >= ReplicaDocument.MaxEntries || (!isRequested && _written?.HasSameState(report) == true)) return null;
+            if (others.Length >= ReplicaDocument.MaxEntries || (!isRequested && written?.HasSameState(report) == true)) return null;
             if (isRequested) _requestedAt = Stopwatch.GetTimestamp();
 
             // A new replica may replace a crashed one, which then expires even if nobody opens the page.
-            if (_written is null) others = [.. others.Select(entry => entry.WithRequest(now))];
+            if (written is null) others = [.. others.Select(entry => entry.WithRequest(now))];
             return [.. others, new(report, own?.RequestedAt ?? own?.AliveAt ?? now, RequestedAt: null)];
         }
     }

@@ -46,6 +46,9 @@ internal sealed class Registration(string name)
     /// <summary>Whether it only has the name and the steps of an application, so that nobody campaigns.</summary>
     public bool IsIdle => Application is not null && Workload is null;
 
+    /// <summary>Whether it has the name of an <c>AddTenure</c>. Each replica of that application has it, whatever else it runs.</summary>
+    public bool IsApplication => Application?.Name == Name;
+
     public bool HasFence => Fences.Count > 0 || Application?.HasDatabase == true;
 
     public bool HasPartitions => Workload?.HasPartitions == true;

@@ -25,7 +25,7 @@ internal sealed class JobAlarm(JobDispatcher dispatcher, JobSetMonitor monitor)
         [
             .. from job in jobs
                from problem in monitor.ProblemsOf(job)
-               where problem.Kind is JobReport.Failing or JobReport.Overdue
+               where problem.Kind is JobFinding.Failing or JobFinding.Overdue
                select (job.Name, problem),
         ];
         (string, string)[] added = [.. found.Where(each => !_logged.Contains((each.Job, each.Problem.Kind)))

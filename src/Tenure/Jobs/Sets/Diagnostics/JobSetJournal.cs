@@ -31,7 +31,7 @@ internal sealed class JobSetJournal(LeaderElection set)
         if (isTransient) set.Health.PollFailed(reason);
         return hasCampaigned
             ? new(ElectionProblem.ServiceUnreachable, reason)
-            : new(JobSetMonitor.Unreadable, $"the job's record cannot be used: {reason}");
+            : new(JobFinding.Unreadable, $"the job's record cannot be used: {reason}");
     }
 
     /// <summary>

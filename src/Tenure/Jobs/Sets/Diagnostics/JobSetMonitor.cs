@@ -5,29 +5,37 @@ namespace Tenure.Jobs;
 /// <summary>Sums up all jobs of a set for its health check and the gauges. It sends no request.</summary>
 internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFailedJobs = false) : IWorkloadMonitor
 {
-    public const string Unreadable = JobReport.Unreadable;
-    public const string Invalid = "job_invalid";
     public const string SourceFailing = "job_source_failing";
     public const string CatalogFailing = "job_catalog_failing";
     public const string RetentionFailing = "job_retention_failing";
 
     private const int MaxNamed = 3;
 
-    public IEnumerable<string> ProblemKinds => [.. JobReport.ProblemKinds, Invalid, SourceFailing, CatalogFailing, RetentionFailing];
+    public IEnumerable<string> ProblemKinds => [.. JobFinding.Kinds, SourceFailing, CatalogFailing, RetentionFailing];
 
     private long Grace => dispatcher.Grace;
 
     /// <summary>The jobs of a source have no timestamps, because each would be a time series.</summary>
-    public IEnumerable<JobReport> Reports() =>
-        dispatcher.GetJobs().Where(job => job.Definition is { ScheduleName: null, Plan: not null }).Select(Report);
+    public IEnumerable<JobSnapshot> Snapshots() =>
+        dispatcher.GetJobs().Where(job => job.Definition is { ScheduleName: null, Plan: not null }).Select(SnapshotOf);
 
     /// <summary>Returns the number for each time series. A set that has stopped no longer knows it.</summary>
     public IEnumerable<KeyValuePair<string, int>> CountFailedTicks() => dispatcher.GetJobs()
         .Where(job => job.State is not null && dispatcher.StoppedSince is null)
         .AggregateBy(job => JobInstruments.SeriesOf(job.Name, job.Definition.ScheduleName), 0, (sum, job) => sum + FailedTicksOf(job));
 
-    public JobOverview Overview(TrackedJob job) =>
-        new(job.Name, job.State, IsRegistered: true, job.Definition.Options.Enabled, FindingsOf(job).MinBy(finding => finding.Problem));
+    /// <summary>Returns the problems of a job that only a replica which runs it can know.</summary>
+    public JobFinding[] OwnFindingsOf(TrackedJob job)
+    {
+        if (job.Definition.Plan is null) return [];
+        JobFinding?[] findings =
+        [
+            job.Known.Failure is { Kind: JobFinding.Unreadable } failure ? new(JobProblem.Unreadable, failure.Message) : null,
+            job.Definition.Rejection is { } cause ? new(JobProblem.Invalid, $"it keeps its last valid schedule, because {cause}") : null,
+            HasLateRequest(job) ? new(JobProblem.Overdue, "a requested run waits for a free slot") : null,
+        ];
+        return [.. findings.OfType<JobFinding>()];
+    }
 
     public WorkloadStatus GetStatus()
     {
@@ -36,9 +44,9 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         IEnumerable<ElectionProblem> ofJobs =
             from job in jobs
             from problem in ProblemsOf(job)
-            where !isUnreachable || problem.Kind is not (ElectionProblem.ServiceUnreachable or Unreadable)
+            where !isUnreachable || problem.Kind is not (ElectionProblem.ServiceUnreachable or JobFinding.Unreadable)
             group (job.Name, problem.Message) by problem.Kind into alike
-            let isTolerated = toleratesFailedJobs && alike.Key is JobReport.Failing or JobReport.Overdue
+            let isTolerated = toleratesFailedJobs && alike.Key is JobFinding.Failing or JobFinding.Overdue
             select new ElectionProblem(alike.Key, Summarize([.. alike])) { IsTolerated = isTolerated };
         IEnumerable<ElectionProblem> ofSources = dispatcher.Sources.Select(source => source.Problem).OfType<ElectionProblem>();
 
@@ -92,30 +100,20 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         return waits && job.Visit?.Candidate is null && job.AsOf - dispatcher.DueAt(job.Name) > Grace && dispatcher.HasWaiting;
     }
 
-    private IEnumerable<JobFinding> FindingsOf(TrackedJob job)
-    {
-        if (job.Definition.Plan is null) return [];
-
-        IEnumerable<JobFinding> findings = Report(job).Findings();
-        if (job.Definition.Rejection is { } rejection)
-            findings = findings.Append(new(JobProblem.Invalid, $"it keeps its last valid schedule, because {rejection}"));
-        if (HasLateRequest(job)) findings = findings.Append(new(JobProblem.Overdue, "a requested run waits for a free slot"));
-        return job.Known.Failure is { Kind: Unreadable } failure ? findings.Prepend(new(JobProblem.Unreadable, failure.Message)) : findings;
-    }
-
     public IEnumerable<ElectionProblem> ProblemsOf(TrackedJob job)
     {
-        IEnumerable<ElectionProblem> problems = FindingsOf(job).Select(finding => finding.ToProblem());
-        if (job.Definition.Plan is null) return problems;
+        if (job.Definition.Plan is null) return [];
+        IEnumerable<ElectionProblem> problems = SnapshotOf(job).Findings().Select(found => new ElectionProblem(found.Kind, found.Message));
         if (job.Known.Failure is { } failure) problems = problems.Prepend(failure);
         if (job.Visit?.Candidate is { } candidate) problems = problems.Concat(candidate.Health.OwnProblems);
         return problems.DistinctBy(problem => problem.Kind);
     }
 
-    private JobReport Report(TrackedJob job)
+    private JobSnapshot SnapshotOf(TrackedJob job)
     {
         long now = dispatcher.Now;
         bool isCurrent = job.Visit?.Candidate?.Health.Leadership is not null;
-        return new JobReport(job.Name, job.State, isCurrent ? now : job.AsOf, now, Grace) { Plan = job.Known.Rules?.Plan };
+        JobVerdict verdict = JobVerdict.Of(job.State, now, Grace) with { AsOf = isCurrent ? now : job.AsOf ?? now };
+        return new(job.Name, job.State, verdict) { Plan = job.Known.Rules?.Plan, OtherFindings = OwnFindingsOf(job) };
     }
 }

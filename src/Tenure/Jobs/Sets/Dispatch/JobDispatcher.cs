@@ -28,6 +28,7 @@ internal sealed partial class JobDispatcher
     private readonly JobQueue _queue;
     private readonly JobSetOptions _options;
     private readonly List<ScheduleList> _sources = [];
+    private readonly List<TenantJobWatch> _tenantJobs = [];
     private readonly List<string> _disabledSources = [];
     private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long? _stoppedSince;
@@ -117,6 +118,12 @@ internal sealed partial class JobDispatcher
     /// <summary>Adds a job for each schedule that the source returns. Call it before the start.</summary>
     public void AddSource(JobDefinition template, Func<CancellationToken, Task<IEnumerable<NamedSchedule>>> source)
     {
+        if (template is { HasTenants: true, Options.Enabled: true })
+        {
+            template = template with { Whole = new(this, template) };
+            _tenantJobs.Add(template.Whole);
+        }
+
         if (template.Options.Enabled) _sources.Add(new ScheduleList(this, template, source, _options.SourceInterval));
         else _disabledSources.Add(template.Name);
     }
@@ -162,6 +169,7 @@ internal sealed partial class JobDispatcher
         lock (_gate) _stoppedSince = null;
         List<Task> loops =
         [
+            .. _tenantJobs.Select(job => job.RunAsync(token)),
             Catalog.WatchAsync(OnAnnounced, token), Catalog.WriteAsync(token), DispatchAsync(token), SweepAsync(token),
             new BacklogWatch(this).RunAsync(token), .. _sources.Select(source => source.Stored?.RunAsync(token)).OfType<Task>(),
         ];
@@ -193,6 +201,14 @@ internal sealed partial class JobDispatcher
             if (_jobs[job].Election is { } former && _renamed.GetValueOrDefault(former) == job) _renamed.Remove(former);
             _jobs[job] = _jobs[job] with { Election = election };
             if (election != job) _renamed[election] = job;
+        }
+    }
+
+    public void ReadTenantsOf(TenantJobWatch whole)
+    {
+        lock (_gate)
+        {
+            foreach (TrackedJob job in GetJobs().Where(job => job.Definition.Whole == whole)) RequestRead(job.Name);
         }
     }
 
@@ -314,6 +330,7 @@ internal sealed partial class JobDispatcher
     private void OnAnnounced(IEnumerable<string>? elections)
     {
         if (elections?.Contains(CatalogChannel.Sources) == true) RefreshSources();
+        foreach (TenantJobWatch whole in _tenantJobs.Where(job => elections?.Contains(job.Election) != false)) whole.Refresh();
         lock (_gate)
         {
             foreach (TrackedJob job in elections?.Select(Find).OfType<TrackedJob>() ?? GetJobs())

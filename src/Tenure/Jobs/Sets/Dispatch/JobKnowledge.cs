@@ -44,8 +44,7 @@ internal sealed record JobKnowledge
         if (Rules?.Plan is { } plan && (state.Expression, state.TimeZone, state.Set) == (plan.Expression, plan.TimeZone, plan.Set))
             state = state with { Expression = plan.Expression, TimeZone = plan.TimeZone, Set = plan.Set };
 
-        int needed = state.Runs.TakeWhile(run => run.IsRerun || run.Status != RunStatus.Succeeded).Count() + 1;
-        if (needed < state.Runs.Count) state = state with { Runs = [.. state.Runs.Take(needed)] };
+        state = state.WithNewestRuns();
         bool needsRaise = (NeedsRaise && state.Token == State!.Token) || MayHaveLeftLocks(state, now);
         return this with { State = state, AsOf = now, Rules = Rules?.After(state, now), NeedsRaise = needsRaise };
     }

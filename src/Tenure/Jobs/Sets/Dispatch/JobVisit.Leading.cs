@@ -54,6 +54,9 @@ internal sealed partial class JobVisit : IScheduleOwner
         if (due > now) dispatcher.Wake();
     }
 
+    Task<ScheduleState?> IScheduleOwner.HoldBackAsync(ScheduleState state, long tick, CancellationToken cancellationToken) =>
+        _record.HoldBackAsync(state, tick, cancellationToken);
+
     void IScheduleOwner.OnConflict() => _beside.Wake();
 
     /// <summary>Passes the slot on in a burst. The next job's start can then share its commit with this job's result.</summary>

@@ -63,7 +63,7 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
 
             // A read does not show that a campaign or a fence works again.
             bool stillWaits = _record.NeedsLease && !_mayLead;
-            if (!stillWaits || Known.Failure?.Kind == JobSetMonitor.Unreadable) SetFailure(failure);
+            if (!stillWaits || Known.Failure?.Kind == JobFinding.Unreadable) SetFailure(failure);
             if (!_isUnfinished) result = NextWait();
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)

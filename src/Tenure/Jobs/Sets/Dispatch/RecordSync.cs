@@ -96,6 +96,10 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         other._beside = this;
     }
 
+    /// <inheritdoc cref="IScheduleOwner.HoldBackAsync"/>
+    public async Task<ScheduleState?> HoldBackAsync(ScheduleState state, long tick, CancellationToken cancellationToken) =>
+        _definition.Whole is { } watch ? Follow(state, await watch.GetBeforeStartAsync(tick, cancellationToken)) : null;
+
     public Task WaitForChangeAsync(CancellationToken cancellationToken) =>
         _document!.WaitForChangeAsync(LastRead?.Version, cancellationToken);
 
@@ -134,6 +138,9 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     private static (long Token, string? Version) ClaimIn(Versioned<ScheduleState?> seen) =>
         seen.State is { Token: > 0 and long token } ? (token, null) : (0, seen.Version);
 
+    private static ScheduleState? Follow(ScheduleState? state, ScheduleState? whole) =>
+        state is not null && SharedPause.Follow(state, whole) is var next && !ReferenceEquals(next, state) ? next : null;
+
     private Task<Versioned<ScheduleState?>> ReadFirstAsync(string election, CancellationToken cancellationToken)
     {
         _candidate?.Dispose();
@@ -150,7 +157,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     {
         // An alias for the same tenant is from a rename of the source, and a second job would repeat each tick.
         bool mayFree = _definition.HasTenants && _definition.FormerName is null
-            && JobDefinition.Split(election).Tenant != JobDefinition.Split(job.Name).Tenant;
+            && TenantJobName.Split(election).Tenant != TenantJobName.Split(job.Name).Tenant;
         bool isTaken = dispatcher.Find(election) is { } other && other.Name != job.Name;
         bool isFree = election == job.Name || (mayFree && await JobAlias.TryFreeAsync(Set, job.Name, isTaken, cancellationToken));
 
@@ -204,10 +211,11 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     private async Task CorrectAsync(Versioned<ScheduleState?> seen, bool isStandby, CancellationToken cancellationToken)
     {
         Backoff backoff = new(Set.Runtime);
+        ScheduleState? whole = _definition.Whole is { } watch ? await watch.GetAsync(cancellationToken) : null;
 
         // A write without a response can arrive after the next read. Its repetition is then refused, but its skips must be logged.
         bool hasWriteInDoubt = Known.Unconfirmed is not null;
-        for (int refused = 0; Correct(seen, isStandby) is { } corrected;)
+        for (int refused = 0; (Correct(seen, isStandby) ?? Follow(seen.State, whole)) is { } corrected;)
         {
             Known = Known with { Unconfirmed = seen.State };
             Versioned<ScheduleState?>? written = await _document!.TryWriteAsync(corrected, seen.Version, cancellationToken);

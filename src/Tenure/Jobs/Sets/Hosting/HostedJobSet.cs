@@ -32,6 +32,8 @@ internal sealed class HostedJobSet
             if (readsSchedule || workload.TenantSchedules.ContainsKey(job.Name)) definition = definition with { IsEditable = true };
             if (readsSchedule || definition.HasTenants) Dispatcher.AddSource(definition, token => ListAsync(definition, token));
 
+            Declared.Add(job.Name, definition);
+
             // Until its schedule has been read, the declared one must not start a tick.
             if (!definition.HasTenants) definitions.Add(readsSchedule ? definition with { Plan = null } : definition);
         }
@@ -47,6 +49,9 @@ internal sealed class HostedJobSet
     public JobDispatcher Dispatcher { get; }
 
     public JobSetMonitor Monitor { get; }
+
+    /// <summary>The jobs of the application's code, also the disabled ones. That of a tenant job is its template.</summary>
+    public Dictionary<string, JobDefinition> Declared { get; } = [];
 
     /// <inheritdoc cref="JobDispatcher.RunAsync"/>
     public Task RunAsync(CancellationToken stopping)
@@ -65,7 +70,7 @@ internal sealed class HostedJobSet
     public async Task<JobDefinition?> RefreshAsync(string job, CancellationToken cancellationToken)
     {
         string name = Dispatcher.Find(job)?.Name ?? job;
-        string ofTenants = JobDefinition.Split(name).Source;
+        string ofTenants = TenantJobName.Split(name).Source;
         ScheduleList[] sources = [.. Dispatcher.Sources.Where(source => source.Name == name || source.Name == ofTenants)];
         if (await ReadAsync(sources, cancellationToken) is null) return null;
         bool isDisabled = sources is [] && _workload.Jobs.GetValueOrDefault(ofTenants)?.Source is not null;
@@ -101,7 +106,7 @@ internal sealed class HostedJobSet
         foreach (string name in new[] { job.Name, job.FormerName }.OfType<string>().Distinct())
         {
             if (!names.TryAdd(name, $"the job '{job.Name}'")) yield return $"the name '{name}' is also used by {names[name]}.";
-            string prefix = JobDefinition.Split(name).Source;
+            string prefix = TenantJobName.Split(name).Source;
             if (workload.Jobs.GetValueOrDefault(prefix)?.Source is not null)
                 yield return $"the names that begin with '{prefix}:' belong to the source of that job.";
         }

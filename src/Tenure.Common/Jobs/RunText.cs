@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
@@ -8,7 +9,13 @@ internal static class RunText
 {
     public const string Abandoned = "unknown: its leadership has ended";
 
-    public static string Instant(long instant) => Tick.Format(DateTimeOffset.FromUnixTimeMilliseconds(instant));
+    /// <summary>The error of a run that an operator has cancelled.</summary>
+    public const string Cancellation = "a cancellation by an operator";
+
+    public static string Instant(long instant) => Instant(DateTimeOffset.FromUnixTimeMilliseconds(instant));
+
+    public static string Instant(DateTimeOffset time) => time.UtcDateTime.ToString(
+        time.Millisecond == 0 ? "yyyy-MM-dd'T'HH:mm:ss'Z'" : "yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>There is at least one, and the oldest is first.</summary>
     public static string Ticks(IReadOnlyList<long> ticks) =>
