@@ -72,6 +72,12 @@ internal sealed class OpenPage : IAsyncDisposable
         }
     }
 
+    /// <summary>Opens the dialog of an action.</summary>
+    public Task BeginAsync(string action) =>
+        Page.Locator(".actions").GetByRole(AriaRole.Button, new() { Name = action, Exact = true }).First.ClickAsync();
+
+    public Task ConfirmAsync() => Page.ClickAsync("#confirm-submit");
+
     public async ValueTask DisposeAsync()
     {
         await _context.DisposeAsync();

@@ -6,6 +6,8 @@ internal static class Program
     public static Task<int> Main(string[] arguments) => arguments switch
     {
         ["measure"] => Measurement.RunAsync(),
+        ["measure-application"] => Application.ApplicationMeasurement.RunAsync(),
+        ["replica", var connection, var name] => Application.ApplicationMeasurement.ServeAsync(connection, name),
         ["pictures", var folder] => Pictures.TakeAsync(folder),
         _ => Task.FromResult(2),
     };

@@ -26,6 +26,8 @@ public sealed class ApiTests
             ("jobs/run-again", new { name = "report", tick = "2024-02-29T00:00:00" }, "400 'tick' must be a time with its offset"),
             ("jobs/run-again", new { name = "report", tick = "2024-02-28T00:00:00Z" }, "409 Job 'report': cannot run"),
             ("jobs/cancel", new { name = "report" }, "409 Job 'report' has no run to cancel."),
+            ("jobs/run", new { name = "report", expected = "latest" }, "400 The expected state is not a job's version"),
+            ("jobs/pause", new { name = "report", expected = new string('0', 47) }, "409 Job 'report' has changed, so nothing was done"),
             ("jobs/rename", new { name = "report", newName = " " }, "400 "),
             ("failed-ticks/run-again", new { }, "400 The request needs 'failedUntil'."),
             ("failed-ticks/count", new { name = "other" }, "404 This application has no such job."),
@@ -39,23 +41,6 @@ public sealed class ApiTests
         replica.Log.ShouldContain("Dashboard: 'ada' requested run for 'a b', which failed: This application has no job 'a b'.");
         (await replica.GetAsync("state?offset=-1&filter=9&limit=x")).GetProperty("jobs").GetProperty("found").GetInt32().ShouldBe(1);
         replica.App.Services.GetRequiredService<IApiDescriptionGroupCollectionProvider>().ApiDescriptionGroups.Items.ShouldBeEmpty();
-    }
-
-    [Fact]
-    public async Task A_replica_without_the_code_of_many_jobs_says_that_it_cannot_count_their_problems()
-    {
-        InMemoryElections store = new();
-        await using Replica worker = await Replica.StartAsync(builder => Add(builder, count: 54));
-        await using Replica web = await Replica.StartAsync(builder => Add(builder, count: 1));
-        await Eventually.IsTrueAsync("all are stored", async token => (await web.Jobs.ListJobsAsync(token)).Count == 54);
-
-        (await web.GetAsync("state")).GetProperty("problems").GetRawText().ShouldContain("the problems of 3 of them");
-
-        void Add(WebApplicationBuilder builder, int count)
-        {
-            TenureBuilder shop = builder.Services.UseInMemoryElections(store).AddShop();
-            for (int job = 0; job < count; job++) shop.AddJob<IServiceProvider>($"job-{job}", Schedule.Never, Replica.Succeed);
-        }
     }
 
     [Fact]

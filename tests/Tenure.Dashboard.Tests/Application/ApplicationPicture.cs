@@ -15,11 +15,9 @@ internal static class ApplicationPicture
         ("import-orders", "@every 5m", "UTC"),
         ("newsletter", "0 9 * * mon", "UTC"),
         ("reindex", Schedule.Never, "UTC"),
-        ("statement:acme", "0 6 1 * *", "America/Denver"),
-        ("statement:globex", "0 6 1 * *", "Asia/Tokyo"),
-        ("statement:initech", "0 6 1 * *", "UTC"),
-        ("statement:umbrella", "0 6 1 * *", "UTC"),
     ];
+
+    private static readonly string[] Tenants = ["acme", "globex", "initech", "umbrella"];
 
     public static async Task TakeAsync(IBrowser chromium, string folder)
     {
@@ -28,7 +26,9 @@ internal static class ApplicationPicture
         await using Replica first = await Replica.StartAsync(Add);
         await using Replica second = await Replica.StartAsync(Add, name: "web-2");
         await using Replica third = await Replica.StartAsync(Add, name: "web-3");
-        while (++round <= Rounds) await Task.WhenAll(Schedules.Select(job => RunAsync(first.Jobs.GetJob(job.Name), round)));
+        string[] jobs = [.. Schedules.Select(job => job.Name), .. Tenants.Select(tenant => $"statement:{tenant}")];
+        await Eventually.IsTrueAsync("all are stored", async token => (await first.Jobs.ListJobsAsync(token)).Count == jobs.Length);
+        while (++round <= Rounds) await Task.WhenAll(jobs.Select(job => RunAsync(first.Jobs.GetJob(job), round)));
         await first.Jobs.GetJob("newsletter").PauseAsync();
         await first.Jobs.GetJob("import-orders").DismissFailuresAsync();
 
@@ -44,6 +44,8 @@ internal static class ApplicationPicture
             TenureBuilder shop = builder.Services.UseInMemoryElections(store).AddShop();
             foreach (var (name, expression, zone) in Schedules)
                 shop.AddJob<IServiceProvider>(name, expression, (_, _) => WorkAsync(name, round), job => job.TimeZone = zone);
+            shop.UseTenants<IServiceProvider>((_, _) => Task.FromResult(Tenants))
+                .AddTenantJob<IServiceProvider>("statement", "0 6 1 * *", (_, tenant, _) => WorkAsync($"statement:{tenant}", round));
             builder.Services.AddLeaderElection("outbox").RunWhileLeader((_, _, lost) => Task.Delay(Timeout.Infinite, lost));
             builder.Services.AddLeaderElection("orders").RunForEachPartition(24, (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost));
         }

@@ -13,6 +13,9 @@ internal sealed class CountingStore
 
     public int Writes => Volatile.Read(ref _writes);
 
+    /// <summary>Writes fail for the records whose names have this text, so that a test can look at the moment before them.</summary>
+    public string? HeldBack { get; set; }
+
     public IVersionedObject Open(string name) => _records.GetOrAdd(name, _ => new Record(name, this));
 
     private sealed class Record(string name, CountingStore store) : IVersionedObject
@@ -30,6 +33,7 @@ internal sealed class CountingStore
 
         public Task<string?> TryWriteAsync(ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
         {
+            if (store.HeldBack is { } held && name.Contains(held, StringComparison.Ordinal)) throw new IOException("held back");
             lock (_gate)
             {
                 if (_stored?.Version != expected) return Task.FromResult<string?>(null);

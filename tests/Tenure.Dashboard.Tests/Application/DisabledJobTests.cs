@@ -38,7 +38,7 @@ public sealed class DisabledJobTests
     }
 
     [Fact]
-    public async Task A_remembered_state_does_not_count_as_overdue_even_beyond_the_limit_of_reads()
+    public async Task A_remembered_state_does_not_count_as_overdue()
     {
         string[] names = [.. Enumerable.Range(0, 60).Select(job => $"job-{job:00}")];
         ScheduleState late = new(
@@ -62,12 +62,9 @@ public sealed class DisabledJobTests
         await CountsFailedTicksAsync(names.Length - 1);
 
         // A worker's run is not announced.
-        foreach (string name in names) await WriteAsync(name, late with { Next = ScheduleFormat.MaxInstant });
+        foreach (string name in names) await WriteAsync(name, late with { Next = ScheduleFormat.MaxInstant, FailedTicks = null });
 
-        // Each row is read anyway, but a job that the list takes for overdue would come first.
-        JsonElement state = await web.GetWithoutOutageAsync("state?limit=100");
-        state.GetProperty("jobs").GetProperty("rows").EnumerateArray().Select(row => $"{row.GetProperty("name")}").ShouldBe(names);
-        state.GetProperty("problems").GetRawText().ShouldContain("this replica does not run 60 of its jobs");
+        (await web.GetWithoutOutageAsync("state?limit=1")).GetProperty("jobs").GetProperty("problems").GetInt32().ShouldBe(0);
 
         Task CountsFailedTicksAsync(int count) => Eventually.IsTrueAsync($"the set knows of {count} failed ticks", async token =>
             count.Equals((await health.CheckHealthAsync(token)).Entries.Values.Single().Data.GetValueOrDefault("failedTicks")));

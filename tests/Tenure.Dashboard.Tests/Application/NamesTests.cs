@@ -29,7 +29,7 @@ public sealed class NamesTests(Browser browser)
         (await server.Page.Locator(".names td button").CountAsync()).ShouldBe(0);
 
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
-        await open.ShowsAsync("#summary", "1 group tenant");
+        await open.ShowsAsync("#summary", "1 tenant");
         (await open.Page.Locator(".grid span").CountAsync()).ShouldBe(0);
         await open.ShowsAsync(".owners tr", "web-1active30 names");
         await open.ShowsAsync(FirstRow, $"{Hostile}web-1set aside until");

@@ -34,7 +34,7 @@ public sealed class OutputTests(Browser browser)
         (await PositionsOfColumnsAsync(open)).ShouldBe(columns);
 
         await open.Page.ClickAsync("#summary a");
-        await open.Page.ClickAsync("#job-rows a");
+        await open.Page.ClickAsync("#job-rows .tenant a");
 
         await open.PollAsync(".stack .own", "OutputTests.cs:line");
         await open.ShowsAsync(".origin", "OutputTests.Bill in ");
@@ -50,7 +50,7 @@ public sealed class OutputTests(Browser browser)
         await open.ShowsAsync("#confirm-submit", "Run 50 ticks again");
         await PageTests.ShouldBeAccessibleAsync(open);
         await open.Page.ClickAsync("#confirm-submit");
-        await open.ShowsAsync("#notice", "Requested 50 failed ticks of 50 jobs");
+        await open.ShowsAsync("#notice", "Requested 50 failed ticks");
         await open.PollAsync("#summary", "No problems");
         await open.PollAsync("#details", "3 replicas");
 

@@ -92,7 +92,7 @@ public sealed class PageTests(Browser browser)
         await open.ShowsAsync("#job-rows tr:first-child", "statement:t0048");
         await open.Page.GetByRole(AriaRole.Radio, new() { Name = "Problems 2" }).CheckAsync();
         await open.ShowsAsync("#job-rows tr:last-child", "statement:t5000");
-        await open.Page.GetByLabel("Search").FillAsync("T900");
+        await open.Page.GetByLabel("Search").FillAsync("T9000");
         await open.Page.ClickAsync("#job-rows tr:only-child a");
         await open.ShowsAsync("#no-output", "set KeepOutput");
         await ActAsync(open, "Dismiss failures");
@@ -128,7 +128,7 @@ public sealed class PageTests(Browser browser)
         await ActAsync(open, "Run now");
         await open.PollAsync("#run-rows tr", "running");
         await ActAsync(open, "Cancel run");
-        await open.PollAsync("#run-rows td.bad", "a cancellation by an operator");
+        await open.PollAsync("#run-rows tr", "by handcancelled");
 
         void Add(WebApplicationBuilder builder)
         {
@@ -204,7 +204,7 @@ public sealed class PageTests(Browser browser)
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
 
         await open.Page.Locator("#search").FillAsync(Hostile);
-        await open.PollAsync("#former-rows tr", job.Name);
+        await open.PollAsync("#former-rows tr", $"bill:{Hostile}");
         await ShouldBeAccessibleAsync(open);
         await open.Page.Locator("#former-rows button").ClickAsync();
         await open.Page.Locator("#confirm-submit").ClickAsync();
@@ -250,9 +250,9 @@ public sealed class PageTests(Browser browser)
 
     private static async Task ActAsync(OpenPage open, string button, string? value = null)
     {
-        await open.Page.Locator(".actions").GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
-        if (value is not null) await open.Page.FillAsync("#confirm input", value);
-        await open.Page.ClickAsync("#confirm-submit");
+        await open.BeginAsync(button);
+        if (value is not null) await open.Page.FillAsync("#confirm-field input", value);
+        await open.ConfirmAsync();
     }
 
     internal static async Task ShouldBeAccessibleAsync(OpenPage open)
