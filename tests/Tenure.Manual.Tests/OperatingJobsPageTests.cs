@@ -38,7 +38,7 @@ public sealed class OperatingJobsPageTests
         foreach (JobStatus status in await shop.ListJobsAsync())
         {
             if (status.FailedTicks is [var newest, ..])
-                await shop.GetJob(status.Name).RunAgainAsync(newest);
+                await shop.GetJob(status.Name).IfUnchanged(status.Version).RunAgainAsync(newest);
         }
 
         await app.Services.AdvanceJobsAsync(TimeSpan.Zero, clock.Advance);
