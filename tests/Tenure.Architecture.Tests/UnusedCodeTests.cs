@@ -23,7 +23,6 @@ public sealed partial class UnusedCodeTests
         "AcquireTime", "RenewTime", "Uid", // Kubernetes
         "Behavior", "NodeChecks", "Verb", // Consul
         "DataBytes", "ElectionsSince", "Gap", "History", "LastStart", "ProblemCount", "RefusedSince", // The page of the dashboard
-        "FailedJobs", // The previous release
     ];
 
     [Fact]

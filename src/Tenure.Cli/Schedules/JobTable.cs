@@ -52,10 +52,10 @@ internal static class JobTable
         ["JOB", "SET", "SCHEDULE", "NEXT TICK", "LAST TICK", "RESULT", "PROBLEMS"],
         .. found.Jobs.Select(job => job.State is null
             ? [job.Name, "-", "-", "-", "-", "-", "unreadable"]
-            : JobView.Of(job, leader: null, now).Row()),
+            : JobView.InList(job, now).Row()),
     ]);
 
     private static JsonObject Values(JobSnapshot job, DateTimeOffset now) => job.State is null
         ? new() { ["job"] = job.Name, ["problems"] = new JsonArray("unreadable"), ["error"] = job.Note }
-        : JobView.Of(job, leader: null, now).Summary();
+        : JobView.InList(job, now).Summary();
 }

@@ -27,8 +27,11 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
 
     private JobVerdict Verdict => Job.Verdict;
 
-    /// <summary>Moves a job that was just read to this machine's time.</summary>
-    public static JobView Of(JobSnapshot job, LeaderInfo? leader, DateTimeOffset now) => new(new JobStatus(job.At(now)), leader, now);
+    public static JobView OfOne(JobStatus status, LeaderInfo? leader, DateTimeOffset now) =>
+        new(new JobStatus(status.Snapshot.At(now).WithLeader(new(leader?.CandidateId))), leader, now);
+
+    /// <summary>A list reads the leader only of a job that runs, and has put it into the snapshot.</summary>
+    public static JobView InList(JobSnapshot job, DateTimeOffset now) => new(new JobStatus(job.At(now)), Leader: null, now);
 
     public IEnumerable<string> Lines()
     {

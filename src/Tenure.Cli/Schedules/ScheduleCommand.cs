@@ -199,6 +199,6 @@ internal static class ScheduleCommand
             leader = await LeaderCommand.GetLeaderAsync(original, service, parsed, cancellationToken);
         }
 
-        return JobView.Of(status.Snapshot.WithLeader(new(leader?.CandidateId)), leader, TimeProvider.System.GetUtcNow());
+        return JobView.OfOne(status, leader, TimeProvider.System.GetUtcNow());
     }
 }

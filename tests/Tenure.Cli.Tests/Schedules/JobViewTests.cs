@@ -22,6 +22,7 @@ public sealed class JobViewTests
         (await LinesAsync(Nightly, "03-26 12:00", Leader)).ShouldBe("""
         job       report
         schedule  30 2 * * * in Europe/Berlin
+        version   5309419d036a9e7f193428d8ce3b0c44200000000000000, for --expect
         leader    'web-2' with token 41
         state     failing: the last run that ended has not succeeded
         skipped   2 ticks: 2 missed
@@ -95,7 +96,7 @@ public sealed class JobViewTests
         using LeaderElection election = LeaderElection.CreateLocal("report", new LocalOptions { Directory = folder.FullName });
         await election.OpenRecord(ScheduleFormat.Key).TryWriteAsync(ScheduleFormat.Write(state), null, CancellationToken.None);
         JobStatus status = (await new ScheduledJob(election).GetStatusAsync())!;
-        return string.Join('\n', new JobView(status, leader, DateTimeOffset.FromUnixTimeMilliseconds(At(now))).Lines());
+        return string.Join('\n', JobView.OfOne(status, leader, DateTimeOffset.FromUnixTimeMilliseconds(At(now))).Lines());
     }
 
     private static long At(string time) => DateTimeOffset.Parse($"2027-{time}Z", CultureInfo.InvariantCulture).ToUnixTimeMilliseconds();

@@ -129,6 +129,7 @@ public sealed class OperatorTests(Browser browser) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_cancelled_run_reads_cancelled_and_is_no_problem()
     {
         await HangAsync();
@@ -143,6 +144,7 @@ public sealed class OperatorTests(Browser browser) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task On_a_phone_a_running_job_reads_running()
     {
         await HangAsync();
@@ -153,6 +155,7 @@ public sealed class OperatorTests(Browser browser) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_focused_button_never_becomes_another_action()
     {
         OpenPage details = await OpenAsync(), list = await OpenAsync(job: null);
@@ -168,6 +171,7 @@ public sealed class OperatorTests(Browser browser) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task The_ticks_of_a_pause_show_while_it_lasts()
     {
         OpenPage open = await OpenAsync("sync");
@@ -179,6 +183,7 @@ public sealed class OperatorTests(Browser browser) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task The_frames_of_libraries_do_not_push_the_log_off_the_screen()
     {
         _work = _ =>
@@ -197,6 +202,7 @@ public sealed class OperatorTests(Browser browser) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task No_link_leads_to_a_page_that_the_site_may_lack()
     {
         OpenPage open = await OpenAsync(job: null);

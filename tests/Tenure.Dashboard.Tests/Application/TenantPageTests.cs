@@ -26,6 +26,7 @@ public sealed class TenantPageTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Tenants_are_shown_and_found_as_they_were_written()
     {
         string[] names = ["acme:eu", "50% off", "a/b"];
@@ -48,6 +49,7 @@ public sealed class TenantPageTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task One_action_pauses_300_tenants_and_those_that_come_later()
     {
         await using Replica replica = await StartAsync(Numbered(300));
@@ -70,6 +72,7 @@ public sealed class TenantPageTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_job_with_few_tenants_shows_them_with_their_buttons()
     {
         await using Replica replica = await StartAsync(["acme", "globex"]);
@@ -80,6 +83,7 @@ public sealed class TenantPageTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_search_ends_the_filter_of_the_headline_and_outlasts_a_reload()
     {
         await using Replica replica = await StartAsync(Numbered(9));

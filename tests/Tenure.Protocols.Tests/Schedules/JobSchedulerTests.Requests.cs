@@ -16,7 +16,7 @@ public sealed partial class JobSchedulerTests
         Work(leader, 130 * Minute, RunStatus.Failed).ShouldBe(new ScheduleStep.Wait(null));
         _record.Cursor.ShouldBe(2 * Hour);
         _record.RetryAt.ShouldBeNull();
-        _record = _record.Resume(131 * Minute).Request();
+        _record = _record.Resume(130 * Minute).Request();
         Work(leader, 131 * Minute);
 
         _started.ShouldBe([(2 * Hour, 1), (Hour, 1), (Hour, 2), (131 * Minute, 1)]);

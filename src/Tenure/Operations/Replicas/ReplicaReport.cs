@@ -7,6 +7,7 @@ namespace Tenure.Replicas;
 /// <param name="Id">Identifies the host, because names need not be unique.</param>
 /// <param name="Names">The ids of its candidates, without their addresses. Usually they all have the same one.</param>
 /// <param name="ProblemCount">Also counts the problems for which the record has no room.</param>
+/// <param name="FailedJobs">Only version 0.1.1212 fills and reads it, and refuses a report without it.</param>
 /// <param name="WantsMessages">Whether its page lets all replicas store the messages of exceptions.</param>
 internal sealed record ReplicaReport(
     Guid Id,
@@ -19,12 +20,10 @@ internal sealed record ReplicaReport(
     ReportedProblem[] Problems,
     ReportedLeadership[] Leaderships,
     RefusedRow[] Refused,
+    string[] FailedJobs,
     bool WantsMessages)
 {
     public const int MaxItems = 100;
-
-    /// <summary>Version 0.1.1212 refuses a report without this list.</summary>
-    public string[] FailedJobs { get; } = [];
 
     /// <summary>Null unless the list is that of an application. Version 0.1.1212 drops it from all entries.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -36,6 +35,7 @@ internal sealed record ReplicaReport(
         Problems = [.. Problems.Take(items)],
         Leaderships = [.. Leaderships.Take(items)],
         Refused = [.. Refused.Take(items)],
+        FailedJobs = [.. FailedJobs.Take(items)],
         Declares = Declares?.WithAtMost(items),
     };
 
