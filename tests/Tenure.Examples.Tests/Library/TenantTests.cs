@@ -17,20 +17,6 @@ public sealed class TenantTests(SharedPostgres postgres) : PostgresExampleHost(p
         await Outside.GetsAsync("imports for acme");
     }
 
-    [Fact]
-    public async Task One_call_pauses_all_tenants()
-    {
-        AddShopContext(new Tenant("acme"));
-        AddTenants();
-        WebApplication app = builder.Build();
-        await StartAsync(app);
-
-        await app.Services.GetRequiredService<JobSet>().GetJob("cleanup").PauseAsync();
-
-        ScheduledJob tenant = app.Services.GetRequiredService<JobSet>().GetJob("cleanup", "acme");
-        (await Eventually.HasAsync("the tenant is stored", tenant.GetStatusAsync)).IsPaused.ShouldBeTrue();
-    }
-
     [SkippableFact]
     public async Task Each_tenant_has_a_database()
     {

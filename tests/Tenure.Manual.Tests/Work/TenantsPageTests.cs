@@ -33,6 +33,8 @@ public sealed class TenantsPageTests
 
         await Eventually.IsTrueAsync("its cart is deleted", token => shop.Context.Carts.AllAsync(cart => cart.Tenant != "globex", token));
         await Eventually.IsTrueAsync("both have imported", async token => await shop.Context.Invoices.CountAsync(token) == 2);
+        await app.Services.GetRequiredService<JobSet>().GetJob("cleanup").PauseAsync();
+        (await jobs.GetJob("cleanup:globex").GetStatusAsync())!.IsPaused.ShouldBeTrue();
         await app.StopAsync();
     }
 
