@@ -3,14 +3,18 @@ using static Tenure.Peers.Markdown;
 namespace Tenure.Peers.Jobs;
 
 /// <summary>
-/// Measures many jobs that are due at one instant. Each run has a new database and new processes. The schedulers take turns,
-/// because each uses all CPU time that it can get.
+/// Measures a job with EF Core for many tenants at one instant. Each run has a new database and new processes. The schedulers
+/// take turns, because each uses all CPU time that it can get.
 /// </summary>
 internal sealed class BurstComparison(JobServer server, int jobs, CancellationToken cancellationToken)
 {
-    private const int Replicas = 3;
+    public const int Replicas = 3;
+    public const string WarmUpJob = "warm-up";
+
     private const int SecondsPerMinute = 60;
-    private const int MaxOverruns = 6;
+    private const int MaxAttempts = 5;
+
+    private static readonly string[] CostColumns = ["statements", "writing commits", "replicas' CPU, ms", "server's CPU, ms"];
 
     /// <summary>The counters include what a scheduler does this long before a tick.</summary>
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(2.5);
@@ -18,8 +22,8 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
     /// <summary>They also include what it does this long after the last effect.</summary>
     private static readonly TimeSpan After = TimeSpan.FromSeconds(1);
 
-    /// <summary>How often a library has been too slow for a tick. Each time makes its later periods half as long again.</summary>
-    private readonly Dictionary<Library, int> _overruns = [];
+    /// <summary>The seconds that a scheduler's last start and last first burst have taken. They decide when its ticks are due.</summary>
+    private readonly Dictionary<Scheduler, double> _startSeconds = [], _burstSeconds = [];
 
     public async Task<string> RunAsync(Scheduler[] schedulers, int runs)
     {
@@ -33,55 +37,62 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
 
         return Table(
             $"{jobs:N0} jobs at one instant on {Replicas} replicas, in {runs} runs. The last four columns are medians for one job:",
-            ["tick", "scheduler", "last effect, s", "statements", "writing commits", "replicas' CPU, ms", "server's CPU, ms"],
-            bursts.OrderBy(burst => !burst.IsFirst).GroupBy(burst => (burst.IsFirst, burst.Scheduler)).Select(Row));
+            ["tick", "scheduler", "last effect, s", "beside Quartz.NET", .. CostColumns],
+            bursts.OrderBy(burst => !burst.IsFirst).GroupBy(burst => (burst.IsFirst, burst.Scheduler))
+                .Select(row => Row([.. row], bursts)));
     }
 
-    private static string[] Row(IEnumerable<Burst> alike)
+    private static string[] Row(Burst[] alike, List<Burst> all)
     {
-        Burst[] all = [.. alike];
+        double[] seconds = [.. alike.Select(burst => burst.Seconds)];
+        Burst[] quartz = [.. all.Where(burst => burst.Scheduler.Library == Library.Quartz && burst.IsFirst == alike[0].IsFirst)];
         return
         [
-            all[0].IsFirst ? "first" : "second", $"{all[0].Scheduler}", MinMedianMax(all.Select(burst => burst.Seconds), "0.00"),
-            .. all[0].Costs.Select((_, column) => $"{Median(all.Select(burst => burst.Costs[column])):0.0}"),
+            alike[0].IsFirst ? "first" : "second", $"{alike[0].Scheduler}", MinMedianMax(seconds, "0.00"),
+            quartz is [] ? "" : $"{Median(seconds) / Median(quartz.Select(burst => burst.Seconds)):0.00}",
+            .. CostColumns.Select((_, column) => $"{Median(alike.Select(burst => burst.Costs[column])):0.0}"),
         ];
     }
+
+    /// <summary>Returns the whole seconds until a tick that must follow work of this duration, with a margin for a slower run.</summary>
+    private static int Allow(double seconds) => (int)Math.Ceiling((1.25 * seconds) + 1 + Before.TotalSeconds);
 
     /// <summary>Repeats a run whose start or first burst has run into the next tick.</summary>
     private async Task<Burst[]> MeasureRunAsync(Scheduler scheduler)
     {
-        while (true)
+        for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            int overruns = _overruns.GetValueOrDefault(scheduler.Library);
-            if (await TryMeasureRunAsync(scheduler, stretch: Math.Pow(1.5, overruns)) is { } bursts) return bursts;
-            if (overruns == MaxOverruns) throw new TimeoutException($"{scheduler} was not ready for a tick, even with long periods.");
-            Console.Error.WriteLine($"{scheduler} was not ready for a tick. The run is repeated with a longer period.");
-            _overruns[scheduler.Library] = overruns + 1;
+            if (await TryMeasureRunAsync(scheduler) is { } bursts) return bursts;
+            Console.Error.WriteLine($"{scheduler} was not ready for a tick. The run is repeated with later ticks.");
         }
+
+        throw new TimeoutException($"{scheduler} was not ready for a tick in {MaxAttempts} runs.");
     }
 
-    private async Task<Burst[]?> TryMeasureRunAsync(Scheduler scheduler, double stretch)
+    private async Task<Burst[]?> TryMeasureRunAsync(Scheduler scheduler)
     {
-        int lead = (int)(stretch * (13 + (jobs / 500)));
-        DateTimeOffset first = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + lead);
-        int millisecondsPerJob = scheduler.Library == Library.Hangfire ? 50 : 15;
-        int period = (int)(stretch * (5 + (jobs * millisecondsPerJob / 1000)));
+        double guess = jobs * scheduler.Library switch { Library.None => 0.002, Library.Hangfire => 0.04, _ => 0.01 };
+        int lead = Allow(_startSeconds.GetValueOrDefault(scheduler, 6 + (guess / 4)));
+        int period = Allow(_burstSeconds.GetValueOrDefault(scheduler, 2 + guess));
+        DateTimeOffset began = DateTimeOffset.UtcNow, first = DateTimeOffset.FromUnixTimeSeconds(began.ToUnixTimeSeconds() + 1 + lead);
 
-        // An expression can list two seconds of each minute, or one second of two minutes.
-        bool isShort = period <= SecondsPerMinute / 2;
+        // An expression can list two seconds of each minute, or one second of two minutes. No further tick may fall into the run.
+        bool isShort = period + Math.Max(lead + 1, period) < SecondsPerMinute;
         DateTimeOffset second = isShort ? first.AddSeconds(period) : first.AddMinutes(Math.Ceiling((double)period / SecondsPerMinute));
         string cron = isShort ? $"{first.Second},{second.Second} * * * * ?" : $"{first.Second} {first.Minute},{second.Minute} * * * ?";
         using ReplicaGroup group = new(server, scheduler, cancellationToken);
-        await group.StartAsync(Replicas, new Workload(jobs, cron) { Workers = 10, PoolSize = 20 });
+        await group.StartAsync(Replicas, new Workload(jobs, cron) { Burst = [first, second], PoolSize = 20 });
+        await group.QueryAsync($"DELETE FROM effects WHERE job = '{WarmUpJob}'");
+        _startSeconds[scheduler] = (DateTimeOffset.UtcNow - began).TotalSeconds;
         if (await MeasureTickAsync(group, first, number: 1) is not { } cold) return null;
+        _burstSeconds[scheduler] = (DateTimeOffset.UtcNow - first).TotalSeconds;
         if (await MeasureTickAsync(group, second, number: 2) is not { } warm) return null;
-        Burst[] bursts = [cold, warm];
 
-        const string Whole = "SELECT count(*) FROM (SELECT job FROM effects GROUP BY job, tick HAVING count(*) = 2) AS whole";
-        double[] counts = (await group.QueryAsync($"SELECT count(*), ({Whole}) FROM starts"))[0];
-        return counts.All(count => count == bursts.Length * jobs)
-            ? bursts
-            : throw new InvalidOperationException($"{scheduler}: {counts[0]} runs, and {counts[1]} ticks with one effect.");
+        List<double[]> effects = await group.QueryAsync("SELECT count(*) FROM effects GROUP BY job, tick");
+        int whole = effects.Count(rows => rows[0] == Shop.RowsOfJob);
+        return effects.Count == 2 * jobs && whole == effects.Count
+            ? [cold, warm]
+            : throw new InvalidOperationException($"{scheduler}: {effects.Count} ticks have run, and {whole} have one effect.");
     }
 
     /// <summary>Returns null if the tick is too near already.</summary>
@@ -92,12 +103,12 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
         await Task.Delay(wait, cancellationToken);
         double[] before = await CountAsync();
         await Task.Delay(Before, cancellationToken);
-        await group.ExpectAsync($"SELECT count(*) >= {2 * jobs * number} FROM effects", interval: After);
+        await group.ExpectAsync($"SELECT count(*) >= {Shop.RowsOfJob * jobs * number} FROM effects", interval: After);
         await Task.Delay(After, cancellationToken);
         double[] costs = [.. (await CountAsync()).Zip(before, (end, start) => (end - start) / jobs)];
         double last = (await group.QueryAsync($"SELECT {server.Seconds("max(written)")} FROM effects"))[0][0];
         Burst burst = new(group.Scheduler, IsFirst: number == 1, last - due.ToUnixTimeSeconds(), costs);
-        Console.Error.WriteLine(string.Join(" | ", Row([burst])));
+        Console.Error.WriteLine(string.Join(" | ", Row([burst], all: [])));
         return burst;
 
         async Task<double[]> CountAsync() =>

@@ -31,8 +31,6 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
 
     private static readonly Library[] Libraries = [Library.Tenure, Library.Quartz, Library.Hangfire];
 
-    private static readonly Scheduler Set = new(Library.Tenure, IsTuned: false);
-
     private readonly List<ReplicaGroup> _groups = [];
 
     /// <summary>Each part gets its size, or null for the full size.</summary>
@@ -77,7 +75,7 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
 
         // One job ticks in each second, and each is idle for long enough that a set releases its lease.
         const int Jobs = 6;
-        Workload workload = new(Jobs, [.. Enumerable.Range(0, Jobs).Select(second => EverySeconds(Jobs, second))]) { HasFaults = true };
+        Workload workload = new(Jobs, [.. Enumerable.Range(0, Jobs).Select(second => EverySeconds(Jobs, second))]);
         await StartAsync(schedulers, replicas: 3, _ => workload);
 
         // The groups' faults come at different moments, because each restart takes CPU time.
@@ -180,10 +178,10 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
     {
         const string RecordsRead = $"SELECT sum(rows) FROM {JobServer.OwnStatements} AND query LIKE '%substr(content%'";
         List<string[]> starts = [];
-        Scheduler[] schedulers = [Set, Set with { HasSource = true }, new(Library.Quartz, false), new(Library.Hangfire, false)];
-        foreach (ReplicaGroup group in Add(schedulers))
+        Scheduler[] schedulers = [.. Libraries.Select(library => new Scheduler(library, IsTuned: false))];
+        foreach (ReplicaGroup group in Add(schedulers.Where(scheduler => settings.HasAll || scheduler.Library != Library.Hangfire)))
         {
-            await group.StartAsync(replicas: 1, new Workload(jobs, InHalfAYear) { HasProbe = true });
+            await group.StartAsync(replicas: 1, new Workload(jobs, InHalfAYear) { HasProbe = true, HasTenants = true });
             string first = await UntilProbeAsync(group);
             string resident = ResidentMiB(group.First.Process);
             double readBefore = (await group.QueryAsync(RecordsRead))[0][0];
@@ -211,8 +209,9 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
 
     private Task<string> BurstAsync(int jobs)
     {
-        List<Scheduler> schedulers = [Set, new(Library.Quartz, true)];
-        if (settings.HasAll) schedulers.AddRange(Set with { IsUnfenced = true }, new(Library.Hangfire, true));
+        List<Scheduler> schedulers =
+            [new(Library.Tenure, false) { IsPlain = settings.IsPlain }, new(Library.Quartz, true), new(Library.None, false)];
+        if (settings.HasAll) schedulers.Add(new(Library.Hangfire, true));
         return new BurstComparison(server, jobs, cancellationToken).RunAsync([.. schedulers.Where(TakesPart)], settings.Runs);
     }
 
@@ -265,8 +264,8 @@ internal sealed class JobComparison(JobServer server, JobSettings settings, Canc
 
     private ReplicaGroup[] Add(IEnumerable<Scheduler> schedulers)
     {
-        ReplicaGroup[] groups =
-            [.. schedulers.Where(TakesPart).Select(scheduler => new ReplicaGroup(server, scheduler, cancellationToken))];
+        ReplicaGroup[] groups = [.. schedulers.Where(TakesPart)
+            .Select(scheduler => new ReplicaGroup(server, scheduler, cancellationToken) { Beside = settings.Beside })];
         _groups.AddRange(groups);
         return groups;
     }

@@ -4,14 +4,20 @@ namespace Tenure.Peers.Jobs;
 /// <param name="Size">The size of the only part; null for the full size.</param>
 internal sealed record JobSettings(string[] Parts, int? Size = null)
 {
-    public const string Usage = "jobs [effects [FAULTS] | delay [TICKS] | takeover [KILLS] | idle [JOBS] | many [COUNT] "
-        + "| burst [JOBS] [--runs N] [--all]] [--mariadb | --mysql MYSQLD | --pgbouncer] [--alone]";
+    public const string Usage = "jobs [effects [FAULTS] [--beside DLL] | delay [TICKS] | takeover [KILLS] | idle [JOBS] [--all] "
+        + "| many [COUNT] | burst [JOBS] [--runs N] [--plain] [--all]] [--mariadb | --mysql MYSQLD | --pgbouncer] [--alone]";
 
     /// <summary>Whether to leave out the peers.</summary>
     public bool IsAlone { get; init; }
 
-    /// <summary>Whether a burst also has Hangfire, and Tenure without a fence.</summary>
+    /// <summary>Whether idle jobs and bursts also have Hangfire, which takes the longest.</summary>
     public bool HasAll { get; init; }
+
+    /// <summary>Whether Tenure's jobs in a burst are plain, and not atomic.</summary>
+    public bool IsPlain { get; init; }
+
+    /// <summary>This program's assembly from another commit, which one replica in each of Tenure's groups runs.</summary>
+    public string? Beside { get; init; }
 
     public bool UsesMariaDb { get; init; }
 
@@ -40,6 +46,8 @@ internal sealed record JobSettings(string[] Parts, int? Size = null)
         [] => IsMySql && (Parts is not ["burst" or "effects"] || UsesPooler || HasAll) ? null : this,
         ["--alone", .. var rest] => (this with { IsAlone = true }).With(rest),
         ["--all", .. var rest] => (this with { HasAll = true }).With(rest),
+        ["--plain", .. var rest] => (this with { IsPlain = true }).With(rest),
+        ["--beside", var assembly, .. var rest] when Parts is ["effects"] => (this with { Beside = assembly }).With(rest),
         ["--mariadb", .. var rest] => (this with { UsesMariaDb = true }).With(rest),
         ["--mysql", var program, .. var rest] => (this with { MySql = program }).With(rest),
         ["--pgbouncer", .. var rest] => (this with { UsesPooler = true }).With(rest),

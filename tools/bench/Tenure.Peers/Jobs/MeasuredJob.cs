@@ -13,21 +13,21 @@ internal enum FaultPoint
 }
 
 /// <summary>
-/// The job, which is the same for all libraries. It stores its start, and inserts two rows as its effect. If a fault is
+/// The job of all libraries, except in a burst. It stores its start, and inserts two rows as its effect. If a fault is
 /// planned for its tick, the first run of that tick sends the signal to its own process, so no fault misses its run.
 /// </summary>
-internal sealed class MeasuredJob(string connectionString, bool isMySql, bool hasFaults)
+internal sealed class MeasuredJob(string connectionString, bool isMySql)
 {
     public const string Tables = """
         CREATE TABLE starts (tick timestamptz, started timestamptz, process int);
         CREATE TABLE faults (tick timestamptz PRIMARY KEY, kind int, point int, occurred timestamptz, process int);
-        CREATE TABLE effects (tick timestamptz, job text, half int, written timestamptz DEFAULT clock_timestamp())
+        CREATE TABLE effects (id bigserial PRIMARY KEY, tick timestamptz, job text, half int, written timestamptz DEFAULT clock_timestamp())
         """;
 
     public const string MySqlTables = """
         CREATE TABLE starts (tick datetime(6), started datetime(6), process int);
         CREATE TABLE faults (tick datetime(6) PRIMARY KEY, kind int, point int, occurred datetime(6), process int);
-        CREATE TABLE effects (tick datetime(6), job varchar(100), half int, written datetime(6) DEFAULT now(6))
+        CREATE TABLE effects (id serial PRIMARY KEY, tick datetime(6), job varchar(100), half int, written datetime(6) DEFAULT now(6))
         """;
 
     private const string Start = """
@@ -35,10 +35,8 @@ internal sealed class MeasuredJob(string connectionString, bool isMySql, bool ha
         UPDATE faults SET occurred = clock_timestamp(), process = $3 WHERE tick = $1 AND occurred IS NULL RETURNING kind, point
         """;
 
-    private const string MySqlStart = "INSERT INTO starts VALUES ($1, $2, $3)";
-
-    private const string MySqlStartWithFault = $"""
-        {MySqlStart};
+    private const string MySqlStart = """
+        INSERT INTO starts VALUES ($1, $2, $3);
         UPDATE faults SET occurred = now(6), process = $3 WHERE tick = $1 AND occurred IS NULL;
         SELECT kind, point FROM faults WHERE tick = $1 AND ROW_COUNT() > 0
         """;
@@ -90,7 +88,7 @@ internal sealed class MeasuredJob(string connectionString, bool isMySql, bool ha
 
     private async Task<(Signal, FaultPoint)?> StartAsync(DateTimeOffset tick, DateTimeOffset now)
     {
-        string text = !isMySql ? Start : hasFaults ? MySqlStartWithFault : MySqlStart;
+        string text = isMySql ? MySqlStart : Start;
         await using DbCommand start = Database.CreateCommand().With(text, tick.ToUniversalTime(), now, Environment.ProcessId);
         await using DbDataReader fault = await start.ExecuteReaderAsync();
         return await fault.ReadAsync() ? ((Signal)fault.GetInt32(0), (FaultPoint)fault.GetInt32(1)) : null;

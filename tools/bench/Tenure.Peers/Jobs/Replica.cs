@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Hangfire;
 using Hangfire.PostgreSql;
 using Hangfire.PostgreSql.Factories;
@@ -17,18 +16,21 @@ internal static class Replica
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     /// <summary>The peers create their jobs by reflection.</summary>
-    private static MeasuredJob _job = null!;
+    private static Func<string, DateTimeOffset, Task> _runJob = null!;
 
     public static async Task<int> RunAsync(ReplicaSettings settings)
     {
-        _job = new MeasuredJob(settings.ConnectionString, settings.IsMySql, settings.Workload.HasFaults);
+        IHost host = await StartHostAsync(settings);
         Controls controls = settings.Scheduler.Library switch
         {
-            Library.Tenure or Library.Elections => await StartTenureAsync(settings),
+            Library.Tenure or Library.Elections or Library.None => new(
+                () => host.StopAsync(),
+                () => host.Services.GetRequiredService<JobSet>().GetJob(Workload.Probe).PauseAsync()),
             Library.Quartz => await StartQuartzAsync(settings),
             _ => StartHangfire(settings),
         };
         Console.WriteLine(Ready);
+        if (settings.Scheduler.Library == Library.None) await RunShareAsync(host.Services, settings);
         while (await Task.Factory.StartNew(Console.ReadLine, TaskCreationOptions.LongRunning) is { } command)
         {
             await (command == ShutDown ? controls.ShutDownAsync() : controls.PauseProbeAsync());
@@ -40,66 +42,42 @@ internal static class Replica
         return 0;
     }
 
-    private static async Task<Controls> StartTenureAsync(ReplicaSettings settings)
+    /// <summary>The peers get a host too, as in a service, so that its memory and its start count for all.</summary>
+    private static async Task<IHost> StartHostAsync(ReplicaSettings settings)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        if (settings.Scheduler.Library == Library.Tenure) AddJobs(builder.Services, settings);
-        else AddElections(builder.Services, settings);
-        IHost host = builder.Build();
-        await host.StartAsync();
-        return new Controls(
-            () => host.StopAsync(),
-            () => host.Services.GetRequiredService<JobSet>().GetJob(Workload.Probe).PauseAsync());
-    }
-
-    private static void AddJobs(IServiceCollection services, ReplicaSettings settings)
-    {
-        TenureBuilder shop = services.AddSingleton(_job.Database).AddScoped<Effect>().AddTenure("shop").Configure(options =>
+        MeasuredJob? job = settings.Workload.Burst is null ? new(settings.ConnectionString, settings.IsMySql) : null;
+        if (job is null) Shop.Register(builder.Services, settings.ConnectionString, settings.IsMySql);
+        switch (settings.Scheduler.Library)
         {
-            options.ConfigureJobSet(set => set.MaxConcurrentRuns = settings.Workload.Workers);
-            options.ConfigureJobDefaults(job => job.Attempts = 5);
-        });
-        if (settings.Scheduler.IsUnfenced) shop.WithoutDatabase(election => Connect(election, settings));
-        else shop.ConfigureElections(election => Connect(election, settings)).AddFilter(MeasureAsync);
-
-        Dictionary<string, Schedule> tenants = [];
-        foreach ((string name, string cron) in settings.Workload.Jobs())
-        {
-            if (settings.Scheduler.HasSource && name != Workload.Probe) tenants.Add(name, new(cron));
-            else if (!settings.Scheduler.IsUnfenced) shop.AddAtomicJob<Effect>(name, cron, WriteAsync, CatchUp);
-            else shop.AddJob<IServiceProvider>(name, cron, (_, tick, _) => _job.RunUnfencedAsync(name, tick.Time));
+            case Library.Tenure when job is null: TenureJobs.AddBurst(builder.Services, settings); break;
+            case Library.Tenure: TenureJobs.AddMeasured(builder.Services, settings, job); break;
+            case Library.Elections: AddElections(builder.Services, settings); break;
         }
 
-        if (tenants.Count == 0) return;
-        shop.UseTenants<IServiceProvider>((_, _) => Task.FromResult(tenants.Keys.AsEnumerable()))
-            .AddAtomicTenantJob<Effect>("tenant", Schedule.Never, (effect, _, token) => WriteAsync(effect, token), CatchUp)
-            .UseTenantSchedules<IServiceProvider>("tenant", (_, _) => Task.FromResult(tenants));
+        IHost host = builder.Build();
+        _runJob = job is null ? (name, tick) => Shop.RunJobAsync(host.Services, name, tick) : job.RunUnfencedAsync;
+        await host.StartAsync();
 
-        // The faults can fill both cores, so that a tick starts over a minute late.
-        static void CatchUp(ScheduleOptions job) => job.Missed = MissedTicks.All;
-
-        // It ignores the token, which would cancel a paused leader's write before the database can refuse it.
-        static Task WriteAsync(Effect effect, CancellationToken _) => effect.WriteAsync();
-
-        // Some faults come before the job's transaction, or after its commit.
-        static Task MeasureAsync(RunFilterContext run, RunFilterDelegate next) => _job.RunAsync(run.Tick!.Job, run.Tick.Time, write =>
-        {
-            run.Services.GetRequiredService<Effect>().Write = write;
-            return next(run);
-        });
+        // A service has built its model and saved something before a job is due.
+        if (job is null) await _runJob(BurstComparison.WarmUpJob, DateTimeOffset.UtcNow);
+        return host;
     }
 
     private static void AddElections(IServiceCollection services, ReplicaSettings settings)
     {
-        foreach ((string name, _) in settings.Workload.Jobs())
-            Connect(services.AddLeaderElection(name).RunWhileLeader((_, _) => Task.CompletedTask), settings);
+        foreach (string name in settings.Workload.Names())
+            services.AddLeaderElection(name).RunWhileLeader((_, _) => Task.CompletedTask).UsePostgres(settings.ConnectionString);
     }
 
-    private static void Connect(LeaderElectionBuilder election, ReplicaSettings settings)
+    private static async Task RunShareAsync(IServiceProvider services, ReplicaSettings settings)
     {
-        if (settings.IsMySql) election.UseSql(_job.Database);
-        else election.UsePostgres(settings.ConnectionString);
-        if (settings.Scheduler.IsTuned) election.Configure(options => options.LeaseDuration = 2 * Second);
+        string[] share = [.. settings.Workload.Names().Where((_, index) => index % BurstComparison.Replicas == settings.Number)];
+        foreach (DateTimeOffset tick in settings.Workload.Burst!)
+        {
+            if (tick - DateTimeOffset.UtcNow is { Ticks: > 0 } wait) await Task.Delay(wait);
+            await Shop.RunJobsAsync(services, share, tick);
+        }
     }
 
     private static async Task<Controls> StartQuartzAsync(ReplicaSettings settings)
@@ -112,7 +90,7 @@ internal static class Replica
                 if (isTuned) options.IdleWaitTime = Second;
 
                 // Its thread pool has ten workers, but by default it acquires one trigger at a time.
-                if (isTuned && settings.Workload.Workers is { } workers) options.MaxBatchSize = workers;
+                if (isTuned && settings.Workload.Burst is not null) options.MaxBatchSize = Shop.Workers;
             })
             .UsePersistentStore(store => Connect(store).ProvisionSchema().UseClustering(cluster =>
             {
@@ -139,7 +117,7 @@ internal static class Replica
     private static Controls StartHangfire(ReplicaSettings settings)
     {
         (PostgreSqlStorageOptions options, BackgroundJobServerOptions server) = (new(), new());
-        server.WorkerCount = settings.Workload.Workers ?? server.WorkerCount;
+        if (settings.Workload.Burst is not null) server.WorkerCount = Shop.Workers;
         server.StopTimeout = 10 * Second;
         if (settings.Scheduler.IsTuned)
         {
@@ -160,7 +138,7 @@ internal static class Replica
     }
 
     public static Task RunHangfireJobAsync(string name, PerformContext context) =>
-        _job.RunUnfencedAsync(name, DateTimeOffset.FromUnixTimeSeconds(context.GetJobParameter<long>("Time")));
+        _runJob(name, DateTimeOffset.FromUnixTimeSeconds(context.GetJobParameter<long>("Time")));
 
     private sealed record Controls(Func<Task> ShutDownAsync, Func<Task> PauseProbeAsync);
 
@@ -168,19 +146,8 @@ internal static class Replica
     private sealed class QuartzJob : IJob
     {
         public async ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken = default) =>
-            await _job.RunUnfencedAsync(context.JobDetail.Key.Name, context.Recovering
+            await _runJob(context.JobDetail.Key.Name, context.Recovering
                 ? DateTimeOffset.Parse(context.MergedJobDataMap.GetString(SchedulerConstants.FailedJobOriginalTriggerScheduledFireTime)!)
                 : context.ScheduledFireTimeUtc!.Value);
-    }
-
-    private sealed class Effect(DbConnection connection)
-    {
-        public Func<DbConnection, DbTransaction?, Task> Write { get; set; } = null!;
-
-        public async Task WriteAsync()
-        {
-            await connection.OpenAsync();
-            await Write(connection, null);
-        }
     }
 }

@@ -19,17 +19,21 @@ internal sealed class ReplicaGroup(JobServer server, Scheduler scheduler, Cancel
 
     public Scheduler Scheduler => scheduler;
 
+    /// <summary>The assembly that Tenure's second replica runs, if that is another build of this program.</summary>
+    public string? Beside { get; init; }
+
     public SupervisedReplica First => _replicas[0];
 
     public TimeSpan ProcessorTime => TimeSpan.FromTicks(_replicas.Sum(replica => replica.Process.TotalProcessorTime.Ticks));
 
-    /// <summary>The replicas start one after the other, because the first creates the tables.</summary>
+    /// <summary>The first replica starts alone, because it creates the tables.</summary>
     public async Task StartAsync(int replicas, Workload workload)
     {
         await QueryAsync(database: "", $"CREATE DATABASE {_database}", []);
         await QueryAsync(server.IsMySql ? MeasuredJob.MySqlTables : $"CREATE EXTENSION pg_stat_statements; {MeasuredJob.Tables}");
         _workload = workload;
-        for (int replica = 0; replica < replicas; replica++) await AddReplicaAsync();
+        await AddReplicaAsync();
+        await Task.WhenAll(Enumerable.Range(1, replicas - 1).Select(_ => AddReplicaAsync()));
         if (!scheduler.IsTenure) return;
 
         // Tenure's host does not wait until its jobs are stored.
@@ -92,9 +96,10 @@ internal sealed class ReplicaGroup(JobServer server, Scheduler scheduler, Cancel
 
     private Task AddReplicaAsync()
     {
+        int number = _replicas.Count;
         string pooled = $"{server.ForReplicas};Database={_database};Maximum Pool Size={_workload.PoolSize}";
-        ReplicaSettings settings = new(scheduler, pooled, server.IsMySql, _workload, IsFirst: _replicas.Count == 0);
-        string assembly = typeof(Replica).Assembly.Location;
+        ReplicaSettings settings = new(scheduler, pooled, server.IsMySql, _workload, IsFirst: number == 0) { Number = number };
+        string assembly = (scheduler.IsTenure && number == 1 ? Beside : null) ?? typeof(Replica).Assembly.Location;
         _replicas.Add(new SupervisedReplica(settings, assembly, cancellationToken) { DeploymentDue = first => _ = DeployAsync(first) });
         return _replicas[^1].StartAsync();
     }

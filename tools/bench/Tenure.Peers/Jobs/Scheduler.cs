@@ -8,28 +8,27 @@ internal enum Library
     /// <summary>Tenure with elections instead of jobs, which are held all the time.</summary>
     Elections,
     Hangfire,
+
+    /// <summary>Each replica runs its share of a burst by itself.</summary>
+    None,
 }
 
 /// <summary>One row of a table: a library with its default timeouts, or with short ones.</summary>
 internal sealed record Scheduler(Library Library, bool IsTuned)
 {
-    /// <summary>Whether the jobs are the tenants of one job, each with its own schedule.</summary>
-    public bool HasSource { get; init; }
-
-    /// <summary>Whether Tenure runs the peers' job, which has a plain transaction.</summary>
-    public bool IsUnfenced { get; init; }
+    /// <summary>Whether a burst uses <c>AddTenantJob</c>, and not <c>AddAtomicTenantJob</c>.</summary>
+    public bool IsPlain { get; init; }
 
     public bool IsTenure => Library is Library.Tenure or Library.Elections;
 
     private string Name => Library switch
     {
-        _ when HasSource => "Tenure with tenants",
-        _ when IsUnfenced => "Tenure without a fence",
+        _ when IsPlain => "Tenure with plain jobs",
         Library.Quartz => "Quartz.NET",
         _ => $"{Library}",
     };
 
-    public override string ToString() => $"{Name}, {(IsTuned ? "tuned" : "defaults")}";
+    public override string ToString() => Library == Library.None ? "no scheduler" : $"{Name}, {(IsTuned ? "tuned" : "defaults")}";
 }
 
 /// <summary>The jobs of a group of replicas.</summary>
@@ -43,21 +42,29 @@ internal sealed record Workload(int Count, params string[] Crons)
     /// <summary>Whether one more job, which is added last, ticks every second until the benchmark pauses it.</summary>
     public bool HasProbe { get; init; }
 
-    /// <summary>Whether the job looks for a planned fault on MySQL, where that takes further statements.</summary>
-    public bool HasFaults { get; init; }
+    /// <summary>Whether Tenure runs the jobs, except the probe, as the tenants of one job.</summary>
+    public bool HasTenants { get; init; }
 
-    /// <summary>The concurrent runs of one replica; null for the library's default.</summary>
-    public int? Workers { get; init; }
+    /// <summary>The instants of a burst, whose job is that of <see cref="Shop"/>; null in the other parts.</summary>
+    public DateTimeOffset[]? Burst { get; init; }
 
     public int PoolSize { get; init; } = 100;
 
+    public string[] Names() => [.. Enumerable.Range(0, Count).Select(NameOf)];
+
     public IEnumerable<(string Name, string Cron)> Jobs()
     {
-        for (int number = 0; number < Count; number++) yield return ($"job-{number}", Crons[number % Crons.Length]);
+        for (int number = 0; number < Count; number++) yield return (NameOf(number), Crons[number % Crons.Length]);
         if (HasProbe) yield return (Probe, EachSecond);
     }
+
+    private static string NameOf(int number) => $"job-{number}";
 }
 
-/// <summary>What a replica is started with.</summary>
+/// <summary>What a replica is started with. The previous release reads its JSON too, so keep the names.</summary>
 /// <param name="IsFirst">Whether it must store a peer's jobs.</param>
-internal sealed record ReplicaSettings(Scheduler Scheduler, string ConnectionString, bool IsMySql, Workload Workload, bool IsFirst);
+internal sealed record ReplicaSettings(Scheduler Scheduler, string ConnectionString, bool IsMySql, Workload Workload, bool IsFirst)
+{
+    /// <summary>The replica's position in its group, from 0.</summary>
+    public int Number { get; init; }
+}

@@ -82,9 +82,10 @@ internal sealed class SupervisedReplica(ReplicaSettings settings, string assembl
             if (_isDisposed) return false;
             StartedAt = Stopwatch.GetTimestamp();
 
-            // This project turns the concurrent collector off, but memory must be measured with an application's default.
+            // This project turns the concurrent collector and PGO off, but memory and bursts need an application's defaults.
+            string pgo = $"DOTNET_TieredPGO={(next.Workload.Burst is null ? 0 : 1)}";
             string[] command = ["dotnet", assembly, "replica", JsonSerializer.Serialize(next)];
-            Process = Processes.Start("env", ["DOTNET_gcConcurrent=1", .. command]);
+            Process = Processes.Start("env", ["DOTNET_gcConcurrent=1", pgo, .. command]);
             return true;
         }
     }
