@@ -28,8 +28,6 @@ if (args is ["warm-up", var backend, var address, var runs])
 if (args is ["warm-up-worker", ..])
     return await WarmUps.WorkAsync(args[1], args[2], args[3], args[4], args[5], args[6]);
 
-if (args is ["sql", var database, var rounds]) return await FencedSql.RunAsync(database, int.Parse(rounds, CultureInfo.InvariantCulture));
-
 if (args is ["requests", var orders, var services])
     return await Requests.RunAsync(orders, int.Parse(services, CultureInfo.InvariantCulture));
 

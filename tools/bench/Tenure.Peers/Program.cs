@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using Tenure.Peers;
 using Tenure.Peers.Embedded;
+using Tenure.Peers.Features;
 using Tenure.Peers.Jobs;
 using Tenure.Peers.Partitions;
 using Tenure.Peers.Tenants;
@@ -27,6 +28,8 @@ Func<Servers, CancellationToken, Task>? command = args[..^(size is null ? 0 : 1)
         Console.WriteLine(await new CrashComparison(await servers.StartAsync(tenure, token), size ?? 20).RunAsync(token)),
     ["early-crashes"] => (servers, token) => EarlyCrashComparison.RunAsync(servers, size ?? 9, token),
     ["embedded"] => async (_, token) => Console.WriteLine(await EmbeddedComparison.RunAsync(size ?? 9, token)),
+    ["features", ..] when FeatureSettings.Parse(args[1..]) is { } flags =>
+        (servers, token) => FeatureComparison.RunAsync(servers, flags, token),
     ["jobs", ..] when JobSettings.Parse(args[1..]) is { } flags => (servers, token) => CompareJobsAsync(servers, flags, token),
     ["partitions", ..] when PartitionSettings.Parse(args[1..]) is { } flags => (_, token) => ComparePartitionsAsync(flags, token),
     ["tenants", ..] when TenantSettings.Parse(args[1..]) is { } flags =>
@@ -36,7 +39,7 @@ Func<Servers, CancellationToken, Task>? command = args[..^(size is null ? 0 : 1)
 if (command is null)
 {
     Console.Error.WriteLine(
-        $"Usage: Tenure.Peers [TRIALS], or Tenure.Peers {JobSettings.Usage}, "
+        $"Usage: Tenure.Peers [TRIALS], or Tenure.Peers {JobSettings.Usage}, or Tenure.Peers {FeatureSettings.Usage}, "
         + "or Tenure.Peers crashes TENURE [TRIALS], or Tenure.Peers early-crashes [TRIALS], or Tenure.Peers embedded [TRIALS], "
         + $"or Tenure.Peers {PartitionSettings.Usage}, or Tenure.Peers {TenantSettings.Usage}, with positive numbers.");
     return 2;

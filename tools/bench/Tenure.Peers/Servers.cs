@@ -27,6 +27,9 @@ internal sealed partial class Servers : IDisposable
     private readonly string _postgresFolder = Directory.CreateTempSubdirectory("tenure-peers-").FullName;
     private readonly List<Process> _processes = [];
 
+    /// <summary>A temporary folder on the same disk as the servers' data.</summary>
+    public string Folder => _folder;
+
     public async Task<Addresses> StartAsync(CancellationToken cancellationToken)
     {
         string etcdctl = Unpacked("etcdctl-3.5", "etcd");
