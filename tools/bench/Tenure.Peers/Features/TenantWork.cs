@@ -15,7 +15,7 @@ internal static class TenantWork
         double without = await Times.OfAsync(() => Shop.RunJobsAsync(plain.Services, tenants, DateTimeOffset.UtcNow));
 
         // Tenure must have stored all schedules by then. The expression names the minute, so that it has no second tick.
-        DateTimeOffset due = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.AddMilliseconds(2000 + count).ToUnixTimeSeconds());
+        DateTimeOffset due = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 3 + (count / 2000));
         Countdown runs = new(count);
         IHost host = database.BuildWithTenure(shop => TenureJobs.AddForTenants(
             shop, tenants, $"{due.Second} {due.Minute} * * * *", isAtomic,
