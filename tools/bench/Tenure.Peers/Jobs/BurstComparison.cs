@@ -13,8 +13,12 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
 
     private const int SecondsPerMinute = 60;
     private const int MaxAttempts = 5;
+    private const int MaxSecondsUntilQuiet = 20;
 
     private static readonly string[] CostColumns = ["statements", "writing commits", "replicas' CPU, ms", "server's CPU, ms"];
+
+    /// <summary>Replicas are quiet if together they use less CPU time than this in a second.</summary>
+    private static readonly TimeSpan QuietSecond = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The counters include what a scheduler does this long before a tick.</summary>
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(2.5);
@@ -72,20 +76,21 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
     private async Task<Burst[]?> TryMeasureRunAsync(Scheduler scheduler)
     {
         double guess = jobs * scheduler.Library switch { Library.None => 0.002, Library.Hangfire => 0.04, _ => 0.01 };
-        int lead = Allow(_startSeconds.GetValueOrDefault(scheduler, 6 + (guess / 4)));
-        int period = Allow(_burstSeconds.GetValueOrDefault(scheduler, 2 + guess));
+        int lead = Allow(_startSeconds.GetValueOrDefault(scheduler, 10 + (guess / 4)));
+        double burst = _burstSeconds.GetValueOrDefault(scheduler, 11 + guess);
+        int period = Allow(burst);
         DateTimeOffset began = DateTimeOffset.UtcNow, first = DateTimeOffset.FromUnixTimeSeconds(began.ToUnixTimeSeconds() + 1 + lead);
 
         // An expression can list two seconds of each minute, or one second of two minutes. No further tick may fall into the run.
-        bool isShort = period + Math.Max(lead + 1, period) < SecondsPerMinute;
+        bool isShort = period + Math.Max(lead + 1, burst) < SecondsPerMinute;
         DateTimeOffset second = isShort ? first.AddSeconds(period) : first.AddMinutes(Math.Ceiling((double)period / SecondsPerMinute));
         string cron = isShort ? $"{first.Second},{second.Second} * * * * ?" : $"{first.Second} {first.Minute},{second.Minute} * * * ?";
         using ReplicaGroup group = new(server, scheduler, cancellationToken);
         await group.StartAsync(Replicas, new Workload(jobs, cron) { Burst = [first, second], PoolSize = 20 });
         await group.QueryAsync($"DELETE FROM effects WHERE job = '{WarmUpJob}'");
-        _startSeconds[scheduler] = (DateTimeOffset.UtcNow - began).TotalSeconds;
+        _startSeconds[scheduler] = await SecondsUntilQuietAsync(group, began);
         if (await MeasureTickAsync(group, first, number: 1) is not { } cold) return null;
-        _burstSeconds[scheduler] = (DateTimeOffset.UtcNow - first).TotalSeconds;
+        _burstSeconds[scheduler] = await SecondsUntilQuietAsync(group, first);
         if (await MeasureTickAsync(group, second, number: 2) is not { } warm) return null;
 
         List<double[]> effects = await group.QueryAsync("SELECT count(*) FROM effects GROUP BY job, tick");
@@ -93,6 +98,22 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
         return effects.Count == 2 * jobs && whole == effects.Count
             ? [cold, warm]
             : throw new InvalidOperationException($"{scheduler}: {effects.Count} ticks have run, and {whole} have one effect.");
+    }
+
+    /// <summary>
+    /// The runtime goes on optimizing code for several seconds after a start or a burst, on a whole core. That must not count for the
+    /// next tick.
+    /// </summary>
+    private async Task<double> SecondsUntilQuietAsync(ReplicaGroup group, DateTimeOffset since)
+    {
+        for (int second = 0; second < MaxSecondsUntilQuiet; second++)
+        {
+            TimeSpan used = group.ProcessorTime;
+            await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
+            if (group.ProcessorTime - used < QuietSecond) break;
+        }
+
+        return (DateTimeOffset.UtcNow - since).TotalSeconds;
     }
 
     /// <summary>Returns null if the tick is too near already.</summary>
