@@ -10,6 +10,7 @@ public abstract class ServerUnprovisionedTests<TDatabase>(TDatabase database) : 
 {
     [SkippableTheory]
     [InlineData("election")]
+    [InlineData("job")]
     [InlineData("batch")]
     public async Task A_leader_that_is_paused_before_its_commit_does_not_block_the_next(string kind)
     {
@@ -46,6 +47,21 @@ public abstract class ServerUnprovisionedTests<TDatabase>(TDatabase database) : 
         await Should.ThrowAsync<FenceRefusedException>(RaiseAsync("job", fence, former));
 
         (await TokensAsync(present)).ShouldBeEmpty();
+    }
+
+    [SkippableFact]
+    public async Task A_batch_adds_the_first_row_of_a_job_and_its_membership()
+    {
+        (SqlFence fence, FencingToken first) = await LeadAsync("job");
+        await RaiseAsync("job", fence, first);
+        DbConnection connection = await OpenAsync();
+        await connection.ExecuteAsync($"DELETE FROM {Table} WHERE scope <> 'shop'");
+        (_, FencingToken token) = await LeadAsync("job");
+
+        (await fence.RaiseTogetherAsync(connection, [token], default)).ShouldBe(["other"]);
+
+        (await TokensAsync(token)).ShouldBe([token.ToString()]);
+        (await connection.QueryAsync<string>($"SELECT scope FROM {Table}")).ShouldBe(["shop", "other", "shop#other"], ignoreOrder: true);
     }
 
     [SkippableFact]

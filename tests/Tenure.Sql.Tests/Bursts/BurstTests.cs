@@ -34,7 +34,7 @@ public sealed class BurstTests(SharedPostgres shared) : BurstTestBase(shared), I
         await TickAsync();
 
         await ShouldCompleteAsync();
-        (await CountCommitsAsync("tenure_fence WHERE number > 1")).ShouldBeLessThan(Count);
+        (await CountCommitsAsync("tenure_fence WHERE number > 0")).ShouldBeLessThan(Count);
     }
 
     [SkippableFact]
@@ -48,20 +48,13 @@ public sealed class BurstTests(SharedPostgres shared) : BurstTestBase(shared), I
         await TickAsync();
         await Eventually.IsTrueAsync("slow jobs fill the slots", () => Volatile.Read(ref starts) == Quick + Slots);
         await Eventually.IsTrueAsync("only they have leases", async _ => await AskAsync(Leases) == Slots);
-        (await AskAsync("SELECT count(*) FROM tenure_fence WHERE number > 1")).ShouldBeGreaterThan(Quick + Slots);
+        (await AskAsync("SELECT count(*) FROM tenure_fence WHERE number > 0")).ShouldBeGreaterThan(Quick + Slots);
 
         await StartAsync(() => Task.CompletedTask);
 
         await Eventually.IsTrueAsync("all other jobs have run", async _ => await AskAsync("SELECT count(*) FROM effects") == Count - Slots);
         slow.SetResult();
         await ShouldCompleteAsync();
-    }
-
-    /// <summary>The jobs have run before, because the first raise of each is not a part of a batch.</summary>
-    private async Task PrepareAsync()
-    {
-        await AskAsync("CREATE TABLE effects (job text)");
-        foreach (string job in Jobs(Count)) await Fence.Over(Source).RaiseAsync(JobTokens.Create("shop", job, 1));
     }
 
     private async Task TickAsync()
@@ -83,14 +76,13 @@ public sealed class BurstTests(SharedPostgres shared) : BurstTestBase(shared), I
 
     private async Task StartAsync(Func<Task> beforeEffect)
     {
-        if (_hosts.Count == 0) await PrepareAsync();
+        if (_hosts.Count == 0) await AskAsync("CREATE TABLE effects (job text)");
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         TenureBuilder jobs = builder.Services.AddSingleton<TimeProvider>(_clock).AddSingleton<DbDataSource>(Source)
             .AddTenure("shop")
             .Configure(options => options.ConfigureJobSet(set => set.MaxConcurrentRuns = Slots))
             .ConfigureElections(election => election
                 .Configure(options => (options.LeaseDuration, options.CandidateId) = (5 * Eventually.Deadline, $"{Guid.NewGuid()}"))
-                .Configure(options => options.TokensAbove = 1)
                 .UsePostgres(postgres => (postgres.ConnectionString, postgres.AttemptTimeout) = (ConnectionString, Eventually.Deadline)));
         int running = 0;
         foreach (string name in Jobs(Count)) jobs.AddAtomicJob<DbConnection>(name, "*/5 * * * *", RunAsync);

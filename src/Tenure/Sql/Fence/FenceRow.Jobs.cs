@@ -32,31 +32,66 @@ internal sealed partial class FenceRow
     {
         // Outside a transaction, a multiplexed command cannot be cancelled while it waits for a standby.
         if (table.Partitions.RaiseJobs is not { } statement || Provider.IsMultiplexed(connection)) return [];
+        HashSet<string> raised = [];
         try
         {
-            if (table.Partitions.FindJobs is { } find) return await FindAndRaiseJobsAsync(find, statement, tokens, cancellationToken);
-            await using DbCommand command = JobsCommand(statement, tokens);
-            return await WaitForStandbysAsync(command, limited => ReadRaisedAsync(command, limited), cancellationToken);
+            raised = await RaiseFreeAsync(tokens);
+            if (!table.AddsRows || raised.Count == tokens.Count) return raised;
+
+            // At their first tick, the jobs have no rows yet, and the backend has to confirm their leaders.
+            List<FencingToken> missing = await FindMissingAsync([.. tokens.Where(job => !raised.Contains(job.Scope))], cancellationToken);
+            if (missing is not [] && await TryAddJobsAsync(missing, cancellationToken)) raised.UnionWith(await RaiseFreeAsync(missing));
+            return raised;
         }
         catch (DbException exception) when (exception.SqlState is not null || connection.State == ConnectionState.Open)
         {
             // The raise of each job finds out whether the server's error concerns it, and explains it.
-            return [];
+            return raised;
+        }
+
+        async Task<HashSet<string>> RaiseFreeAsync(IReadOnlyCollection<FencingToken> jobs)
+        {
+            if (table.Partitions.FindJobs is { } find) return await FindAndRaiseJobsAsync(find, statement, jobs, cancellationToken);
+            await using DbCommand command = JobsCommand(statement, jobs);
+            return await WaitForStandbysAsync(command, limited => ReadScopesAsync(command, limited), cancellationToken);
         }
     }
 
-    /// <summary>A commit may follow the rows, so they count only when the last result has ended without an error.</summary>
-    private static async Task<HashSet<string>> ReadRaisedAsync(DbCommand command, CancellationToken cancellationToken)
+    /// <summary>
+    /// Reads the results whose last column is the scope. A commit may follow the rows, so they count only when the last result has ended
+    /// without an error.
+    /// </summary>
+    private static async Task<HashSet<string>> ReadScopesAsync(DbCommand command, CancellationToken cancellationToken)
     {
-        HashSet<string> raised = [];
+        HashSet<string> scopes = [];
         await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
         do
         {
-            while (await rows.ReadAsync(cancellationToken) && rows.GetName(0) == "scope")
-                raised.Add(Uri.UnescapeDataString(rows.GetString(0)));
+            while (await rows.ReadAsync(cancellationToken) && rows.GetName(rows.FieldCount - 1) == "scope")
+                scopes.Add(Uri.UnescapeDataString(rows.GetString(rows.FieldCount - 1)));
         }
         while (await rows.NextResultAsync(cancellationToken));
-        return raised;
+        return scopes;
+    }
+
+    private async Task<List<FencingToken>> FindMissingAsync(List<FencingToken> tokens, CancellationToken cancellationToken)
+    {
+        await using DbCommand read = BatchCommand(table.Partitions.Read, tokens);
+        HashSet<string> present = await ReadScopesAsync(read, cancellationToken);
+        return tokens.FindAll(token => !present.Contains(token.Scope));
+    }
+
+    /// <summary>A failure must not reach the jobs of the batch that have their rows.</summary>
+    private async Task<bool> TryAddJobsAsync(List<FencingToken> missing, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TryAddAsync(missing, cancellationToken) is [];
+        }
+        catch (FenceException)
+        {
+            return false;
+        }
     }
 
     private async Task<HashSet<string>> FindAndRaiseJobsAsync(
@@ -81,7 +116,7 @@ internal sealed partial class FenceRow
             }
 
             await using DbCommand command = JobsCommand(raise, tokens.Where(job => lacksRows.ContainsKey(job.Scope)));
-            return await ReadRaisedAsync(command, cancellationToken);
+            return await ReadScopesAsync(command, cancellationToken);
         }
         catch
         {

@@ -109,17 +109,22 @@ internal sealed partial class FenceRow
         }
     }
 
-    /// <summary>Sends one request for each lease. A token that this process has not won counts as a former leader's.</summary>
+    /// <summary>Reads all leases at once. A token that this process has not won counts as a former leader's.</summary>
     private async Task<List<FencingToken>> FindFormerAsync(List<FencingToken> tokens, CancellationToken cancellationToken)
     {
-        HashSet<Leadership> confirmed = [];
-        foreach (Leadership lease in tokens.Select(token => LiveLeadershipOf(token)?.Root).OfType<Leadership>().Distinct())
+        IEnumerable<Leadership> leases = tokens.Select(token => LiveLeadershipOf(token)?.Root).OfType<Leadership>().Distinct();
+        HashSet<Leadership?> confirmed = [.. await Task.WhenAll(leases.Select(ConfirmAsync))];
+
+        // A member that keeps its seat may have given a partition away, which has ended that leadership first.
+        return tokens.FindAll(token => LiveLeadershipOf(token) is not { } leadership || !confirmed.Contains(leadership.Root));
+
+        async Task<Leadership?> ConfirmAsync(Leadership lease)
         {
             try
             {
                 LeaderInfo own = new(lease.Token.Holder, lease.Token.Number);
                 // Only the leadership of a WorkTester has no backend.
-                if (lease.ReadLeader is null || await lease.ReadLeader(cancellationToken) == own) confirmed.Add(lease);
+                return lease.ReadLeader is null || await lease.ReadLeader(cancellationToken) == own ? lease : null;
             }
             catch (LeaderElectionException exception)
             {
@@ -127,9 +132,6 @@ internal sealed partial class FenceRow
                 throw new FenceException(FenceProblem.Busy, message, exception);
             }
         }
-
-        // A member that keeps its seat may have given a partition away, which has ended that leadership first.
-        return tokens.FindAll(token => LiveLeadershipOf(token) is not { } leadership || !confirmed.Contains(leadership.Root));
 
         static Leadership? LiveLeadershipOf(FencingToken token) =>
             token.WonFor?.TryGetTarget(out Leadership? leadership) == true && leadership.Left > TimeSpan.Zero ? leadership : null;

@@ -23,7 +23,7 @@ public sealed partial class SqlFence
         HashSet<string> raised = await set.RaiseJobsAsync(tokens, cancellationToken);
         foreach (FencingToken token in tokens.Where(token => raised.Contains(token.Scope)))
         {
-            // The row was behind, which means a restore if this token was raised before.
+            // If this token was raised before, a restore may have taken it out of the row since.
             Raiser(token).Forget(set.Place, token);
             Raiser(token).OnRaised(set.Place, token);
             FailedWrites.OnAccepted(token);

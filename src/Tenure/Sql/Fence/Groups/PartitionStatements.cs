@@ -43,7 +43,7 @@ internal abstract class PartitionStatements(string table)
     /// <summary>
     /// Creates or raises the free rows of jobs, with their memberships, if the set <c>@scope</c> has a fence. It commits, and selects
     /// as <c>scope</c> those of the jobs that are not <see cref="Marked"/>. Null if each job needs its own raise.
-    /// Unless <c>@trusted</c> is true, it skips the jobs whose rows are missing or empty.
+    /// Unless <c>@trusted</c> is true, it skips the jobs whose rows are missing or empty. A row that has its token counts as raised.
     /// </summary>
     public virtual string? RaiseJobs => null;
 

@@ -37,7 +37,7 @@ internal sealed class MySqlPartitionStatements(string table) : PartitionStatemen
         LEFT JOIN {Table} AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope
         LEFT JOIN {Table} AS membership FORCE INDEX (PRIMARY) ON membership.scope = {MembershipKey}
         WHERE provisioned.scope = @scope AND {IsWhole("provisioned")} AND (@trusted OR fence.number > 0)
-            AND (fence.scope IS NULL OR (fence.number < wanted.number AND {IsWhole("fence")})))
+            AND (fence.scope IS NULL OR (fence.number <= wanted.number AND {IsWhole("fence")})))
         """;
 
     public override string AddJobs => field ??= $"{Add}\nUNION ALL SELECT {MembershipKey}, {FenceRow.CurrentFormat}, 0, NULL FROM {Wanted}";

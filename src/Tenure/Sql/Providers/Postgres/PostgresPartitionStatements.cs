@@ -58,7 +58,8 @@ internal sealed class PostgresPartitionStatements(string table) : PartitionState
                 (SELECT @trusted OR number > 0 FROM {Table} WHERE scope = wanted.scope FOR NO KEY UPDATE SKIP LOCKED),
                 (SELECT false FROM {Table} WHERE scope = wanted.scope), @trusted)
             ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token
-            WHERE fence.number < excluded.number AND {PostgresFenceTable.IsWhole} RETURNING scope, tableoid
+            WHERE (fence.number < excluded.number OR fence.token = excluded.token) AND {PostgresFenceTable.IsWhole}
+            RETURNING scope, tableoid
         ), members AS (
             INSERT INTO {Table} (scope, format, number) SELECT @scope || '#' || scope, {FenceRow.CurrentFormat}, 0 FROM raised
             WHERE (SELECT true FROM {Table} WHERE scope = @scope || '#' || raised.scope) IS NULL ON CONFLICT (scope) DO NOTHING
