@@ -30,12 +30,12 @@ internal enum JobPhase
 /// another <see cref="JobPhase"/>.
 /// </summary>
 /// <remarks>Each collection has at most one entry for each job.</remarks>
-/// <inheritdoc cref="Agenda{TJob}" path="/param"/>
+/// <inheritdoc cref="Agenda" path="/param"/>
 internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
 {
     private const int MaxReads = 32;
 
-    private readonly Agenda<string> _agenda = new(slots, seed);
+    private readonly Agenda _agenda = new(slots, seed);
     private readonly Dictionary<string, Entry> _entries = [];
     private readonly Queue<string> _unread = [];
     private readonly Queue<string> _unswept = [];
@@ -47,7 +47,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
     private int _reads;
     private long _visits;
 
-    /// <inheritdoc cref="Agenda{TJob}.WakeAt"/>
+    /// <inheritdoc cref="Agenda.WakeAt"/>
     public long? WakeAt => _agenda.WakeAt;
 
     public int HeldBack => _heldBack.Count;
@@ -154,6 +154,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         Invariant.Holds(entry.IsVisited);
         bool hadSlot = entry.Phase == JobPhase.Campaigning;
         if (!hadSlot) _reads--;
+        if (result is VisitResult.Sleeps { HasLed: false }) _agenda.OnTaken(entry.Walk);
         entry.NeedsRead |= result is VisitResult.Unfinished;
         if (entry.NeedsRead) _unread.Enqueue(job);
         entry.WasAhead &= result is VisitResult.WaitsForSlot;
@@ -215,6 +216,7 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         Enter(job, entry, kind == VisitKind.Read ? JobPhase.Reading : JobPhase.Campaigning);
         entry.NeedsRead = false;
         entry.LastVisit = ++_visits;
+        entry.Walk = kind == VisitKind.Read ? null : _agenda.Walk;
         entry.WasAhead |= kind == VisitKind.Ahead;
         if (kind == VisitKind.Read) _reads++;
         return (job, kind);
@@ -235,6 +237,9 @@ internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
         public bool WasAhead { get; set; }
 
         public long LastVisit { get; set; }
+
+        /// <summary>The <see cref="Agenda.Walk"/> that has led to its last visit; null for a read.</summary>
+        public ulong? Walk { get; set; }
 
         /// <summary>The last token of its fence that has caused a read.</summary>
         public long RaisedToken { get; set; }

@@ -4,7 +4,9 @@ namespace Tenure.Protocols.Schedules;
 internal abstract record VisitResult
 {
     /// <summary>Nothing is to be done until this instant; with null, until the record changes.</summary>
-    public sealed record Sleeps(long? WakeAt) : VisitResult;
+    /// <param name="WakeAt">The instant.</param>
+    /// <param name="HasLed">Whether this replica has had its turn in the visit.</param>
+    public sealed record Sleeps(long? WakeAt, bool HasLed = false) : VisitResult;
 
     /// <summary>
     /// A read at this instant, which needs no slot, decides what follows. It reports or restores a schedule that another has

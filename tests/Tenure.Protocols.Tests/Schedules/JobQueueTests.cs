@@ -115,6 +115,55 @@ public sealed class JobQueueTests
         _queue.TakeNext(Now).ShouldBe(("99", VisitKind.Read));
     }
 
+    /// <summary>In a random order, the replicas would visit nearly three times as many jobs before the last one has run.</summary>
+    [Fact]
+    public void Three_replicas_divide_a_burst()
+    {
+        const int Jobs = 300, Bursts = 20;
+        int visits = 0;
+        for (ulong burst = 0; burst < Bursts; burst++)
+        {
+            JobQueue[] replicas = [.. Enumerable.Range(0, 3).Select(number => PlanAll(seed: (3 * burst) + (ulong)number))];
+            for (HashSet<string> done = []; done.Count < Jobs; visits++)
+            {
+                JobQueue replica = replicas[visits % replicas.Length];
+                (string job, _) = replica.TakeNext(Now).ShouldNotBeNull();
+                replica.ReleaseSlot();
+                replica.End(job, new VisitResult.Sleeps(WakeAt: null, HasLed: done.Add(job)));
+            }
+        }
+
+        visits.ShouldBeLessThan(Bursts * Jobs * 3 / 2);
+
+        static JobQueue PlanAll(ulong seed)
+        {
+            JobQueue queue = new(slots: 1, seed, new Lookahead(Lookahead.DefaultMinRuns));
+            for (int job = 0; job < Jobs; job++)
+            {
+                queue.RequestRead($"{job}");
+                queue.TakeNext(now: 0).ShouldNotBeNull();
+                queue.End($"{job}", new VisitResult.Sleeps(WakeAt: Now - OnDemandRules.LeadTime));
+            }
+
+            return queue;
+        }
+    }
+
+    [Fact]
+    public void A_replica_that_is_alone_does_not_always_run_the_same_job_last()
+    {
+        Agenda agenda = new(slots: 1000, seed: 1);
+        HashSet<string> last = [];
+        for (long tick = 0; tick < 10; tick++)
+        {
+            for (int job = 0; job < 100; job++) agenda.Add($"{job}", at: tick);
+            for (int job = 1; job < 100; job++) agenda.TakeNext(Now).ShouldNotBeNull();
+            last.Add(agenda.TakeNext(Now).ShouldNotBeNull());
+        }
+
+        last.Count.ShouldBeGreaterThan(5);
+    }
+
     private void BeginBurst(int runs, long endedAt, long plannedAt)
     {
         for (int job = 0; job < 100; job++) Plan($"{job}", plannedAt);

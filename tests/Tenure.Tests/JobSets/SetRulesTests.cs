@@ -19,7 +19,7 @@ public sealed class SetRulesTests
     [Fact]
     public void A_busy_replica_campaigns_later_but_before_the_tick()
     {
-        Agenda<string> agenda = new(slots: 2, seed: 1);
+        Agenda agenda = new(slots: 2, seed: 1);
         agenda.Add("report", at: Hour - OnDemandRules.LeadTime);
         long whenIdle = agenda.WakeAt.ShouldNotBeNull();
 

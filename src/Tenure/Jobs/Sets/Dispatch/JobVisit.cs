@@ -94,7 +94,7 @@ internal sealed partial class JobVisit(JobDispatcher dispatcher, TrackedJob job,
 
         bool isLate = !_hasLed && _record.NeedsLease && wakeAt + OnDemandRules.LeadTime <= now;
         bool followsCrash = Known.State?.Last is { } last && (last.Status == RunStatus.Running || CrashRetries.HasCrashed(last));
-        return isLate ? new VisitResult.WaitsForSlot(wakeAt!.Value, followsCrash) : new VisitResult.Sleeps(wakeAt);
+        return isLate ? new VisitResult.WaitsForSlot(wakeAt!.Value, followsCrash) : new VisitResult.Sleeps(wakeAt, _hasLed);
     }
 
     private void SetFailure(ElectionProblem? failure) => _record.Known = _record.Known with { Failure = failure };
