@@ -165,12 +165,12 @@ public sealed class ServerCheckTests(PostgresDatabase postgres) : IClassFixture<
         CheckedTime time = new(machine);
         await time.MeasureAsync("server", new StandInProbe(Respond), default);
         DateTimeOffset right = machine.GetUtcNow();
-        time.Compare()!.AtLeast.ShouldBe(TimeSpan.Zero);
+        time.Compare()!.Value.AtLeast.ShouldBe(TimeSpan.Zero);
 
         machine.Error = TimeSpan.FromDays(365);
 
         time.GetUtcNow().ShouldBe(right);
-        time.Compare()!.IsWrong.ShouldBeTrue();
+        time.Compare()!.Value.IsWrong.ShouldBeTrue();
 
         ServerStatus Respond()
         {

@@ -54,7 +54,9 @@ internal sealed class Campaign(CampaignId id, IElectionSession session, Election
 
             candidacy.Won(id, number);
             await session.WaitForRemovalAsync(_over.Token);
-            candidacy.Ended(id, EndReason.Removed);
+
+            // A wait that each tick cancels returns instead of throwing.
+            if (!_over.IsCancellationRequested) candidacy.Ended(id, EndReason.Removed);
         }
         catch (OperationCanceledException) when (_over.IsCancellationRequested)
         {

@@ -69,7 +69,7 @@ internal sealed class LeaseSession<T>(
     public async Task WaitForRemovalAsync(CancellationToken cancellationToken)
     {
         using LeaseReader<T> disposed = _reader;
-        if (context.IsShortLived) await context.Runtime.DelayAsync(context.UsualShortLife, cancellationToken);
+        if (context.IsShortLived && !await context.Runtime.TryDelayAsync(context.UsualShortLife, cancellationToken)) return;
         while (true)
         {
             try

@@ -24,6 +24,14 @@ internal sealed class Mailbox<T>(int capacity)
     /// <summary>Returns the next event, or null after the timeout.</summary>
     public async Task<T?> ReceiveAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
+        (bool isCancelled, T? message) = await TryReceiveAsync(timeout, time, cancellationToken);
+        return isCancelled ? throw new OperationCanceledException(cancellationToken) : message;
+    }
+
+    /// <summary>For a wait that usually ends with its cancellation, which would cost an exception each time.</summary>
+    public async Task<(bool IsCancelled, T? Message)> TryReceiveAsync(
+        TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    {
         TaskCompletionSource waiter = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_gate)
         {
@@ -36,7 +44,7 @@ internal sealed class Mailbox<T>(int capacity)
         using (cancellationToken.UnsafeRegister(_ => waiter.TrySetResult(), null))
             await waiter.Task;
 
-        cancellationToken.ThrowIfCancellationRequested();
-        lock (_gate) return _pending.TryDequeue(out T? next) ? next : null;
+        if (cancellationToken.IsCancellationRequested) return (true, null);
+        lock (_gate) return (false, _pending.TryDequeue(out T? next) ? next : null);
     }
 }

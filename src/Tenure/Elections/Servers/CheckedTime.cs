@@ -66,8 +66,16 @@ internal sealed class CheckedTime(TimeProvider machine) : TimeProvider
             if (_servers.Count == 0) return null;
             long before = machine.GetTimestamp();
             Reading own = new(machine.GetUtcNow(), before, machine.GetTimestamp());
-            ClockDifference largest = _servers.Select(server => Subtract(own, server.Key, server.Value)).MaxBy(each => each.AtLeast)!;
-            if (!largest.IsWrong) _agreed = own;
+
+            // Each read of the date comes here, so this allocates nothing.
+            ClockDifference? largest = null;
+            foreach ((string name, Reading server) in _servers)
+            {
+                ClockDifference difference = Subtract(own, name, server);
+                if (largest is null || difference.AtLeast > largest.Value.AtLeast) largest = difference;
+            }
+
+            if (largest is { IsWrong: false }) _agreed = own;
             return largest;
         }
     }

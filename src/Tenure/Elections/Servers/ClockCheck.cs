@@ -139,9 +139,9 @@ internal sealed class ClockCheck : IWorkloadMonitor
     /// <summary>
     /// Returns the problem that a difference of the clocks shows, or null. A slow response neither begins nor ends a warning.
     /// </summary>
-    private string? CauseOf(ClockDifference? difference)
+    private string? CauseOf(ClockDifference? compared)
     {
-        if (difference is null) return null;
+        if (compared is not { } difference) return null;
         if (difference.IsWrong) return Wrong;
         return (_confirmed == Skew ? difference.AtMost : difference.AtLeast) > MaxSkew ? Skew : null;
     }
@@ -213,6 +213,6 @@ internal sealed class ClockCheck : IWorkloadMonitor
         if (_logged is { } ended) _context.LogFaultEnded(ended);
         _logged = cause;
         if (cause == Skew) _context.LogFault(Skew, $"{difference}. Synchronize the clocks", LogLevel.Warning);
-        if (cause == Wrong) _context.LogFault(Wrong, DescribeWrong(difference!));
+        if (cause == Wrong) _context.LogFault(Wrong, DescribeWrong(difference!.Value));
     }
 }

@@ -5,7 +5,8 @@ namespace Tenure;
 /// <param name="MachineTime">The machine's clock.</param>
 /// <param name="ServerTime">The estimate of the server's clock.</param>
 /// <param name="Uncertainty">By how much that estimate may be wrong, in either direction.</param>
-internal sealed record ClockDifference(string Server, DateTimeOffset MachineTime, DateTimeOffset ServerTime, TimeSpan Uncertainty)
+internal readonly record struct ClockDifference(
+    string Server, DateTimeOffset MachineTime, DateTimeOffset ServerTime, TimeSpan Uncertainty)
 {
     public bool IsAhead => MachineTime > ServerTime;
 

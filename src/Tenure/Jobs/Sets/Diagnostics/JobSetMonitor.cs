@@ -28,13 +28,13 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
     public JobFinding[] OwnFindingsOf(TrackedJob job)
     {
         if (job.Definition.Plan is null) return [];
-        JobFinding?[] findings =
-        [
-            job.Known.Failure is { Kind: JobFinding.Unreadable } failure ? new(JobProblem.Unreadable, failure.Message) : null,
-            job.Definition.Rejection is { } cause ? new(JobProblem.Invalid, $"it keeps its last valid schedule, because {cause}") : null,
-            HasLateRequest(job) ? new(JobProblem.Overdue, "a requested run waits for a free slot") : null,
-        ];
-        return [.. findings.OfType<JobFinding>()];
+        JobFinding[] findings = [];
+        if (job.Known.Failure is { Kind: JobFinding.Unreadable } failure) Add(JobProblem.Unreadable, failure.Message);
+        if (job.Definition.Rejection is { } cause) Add(JobProblem.Invalid, $"it keeps its last valid schedule, because {cause}");
+        if (HasLateRequest(job)) Add(JobProblem.Overdue, "a requested run waits for a free slot");
+        return findings;
+
+        void Add(JobProblem problem, string message) => findings = [.. findings, new(problem, message)];
     }
 
     public WorkloadStatus GetStatus()
@@ -103,17 +103,29 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
     public IEnumerable<ElectionProblem> ProblemsOf(TrackedJob job)
     {
         if (job.Definition.Plan is null) return [];
-        IEnumerable<ElectionProblem> problems = SnapshotOf(job).Findings().Select(found => new ElectionProblem(found.Kind, found.Message));
+        JobVerdict verdict = VerdictOf(job);
+        JobFinding[] own = OwnFindingsOf(job);
+
+        // Each health check and each round of the alarm asks for all jobs, and most of them are idle and sound.
+        bool isSound = verdict.Problem is null && own is [] && job is { Known.Failure: null, State.FailedTicks: null or [] };
+        if (isSound && job.Visit?.Candidate is null) return [];
+
+        IEnumerable<ElectionProblem> problems =
+            SnapshotOf(job, verdict, own).Findings().Select(found => new ElectionProblem(found.Kind, found.Message));
         if (job.Known.Failure is { } failure) problems = problems.Prepend(failure);
         if (job.Visit?.Candidate is { } candidate) problems = problems.Concat(candidate.Health.OwnProblems);
         return problems.DistinctBy(problem => problem.Kind);
     }
 
-    private JobSnapshot SnapshotOf(TrackedJob job)
+    private JobSnapshot SnapshotOf(TrackedJob job) => SnapshotOf(job, VerdictOf(job), OwnFindingsOf(job));
+
+    private static JobSnapshot SnapshotOf(TrackedJob job, JobVerdict verdict, JobFinding[] own) =>
+        new(job.Name, job.State, verdict) { Plan = job.Known.Rules?.Plan, OtherFindings = own };
+
+    private JobVerdict VerdictOf(TrackedJob job)
     {
         long now = dispatcher.Now;
         bool isCurrent = job.Visit?.Candidate?.Health.Leadership is not null;
-        JobVerdict verdict = JobVerdict.Of(job.State, now, Grace) with { AsOf = isCurrent ? now : job.AsOf ?? now };
-        return new(job.Name, job.State, verdict) { Plan = job.Known.Rules?.Plan, OtherFindings = OwnFindingsOf(job) };
+        return JobVerdict.Of(job.State, now, Grace) with { AsOf = isCurrent ? now : job.AsOf ?? now };
     }
 }

@@ -94,7 +94,7 @@ internal sealed partial class JobVisit
     /// <summary>Runs beside the campaign, and returns when that is no longer needed.</summary>
     private async Task WatchAsStandbyAsync(CancellationToken over)
     {
-        if (!IsStandby) await WaitForRivalAsync(_record.Candidate, over);
+        if (!IsStandby && !await TryFindRivalAsync(_record.Candidate, over)) return;
         _slot.Release();
         long began = Runtime.Time.GetTimestamp();
         while (_record.NeedsLease)
@@ -115,18 +115,19 @@ internal sealed partial class JobVisit
         }
     }
 
+    /// <summary>Returns false if the campaign ends first, as it usually does.</summary>
     /// <exception cref="LeaderElectionException">The campaign keeps failing, and must not keep the slot.</exception>
-    private async Task WaitForRivalAsync(LeaderElection candidate, CancellationToken over)
+    private async Task<bool> TryFindRivalAsync(LeaderElection candidate, CancellationToken over)
     {
         long began = Runtime.Time.GetTimestamp();
         LeaderInfo? last = null;
         for (TimeSpan pause = _slot.State == SlotState.Ahead ? ShortRun : RivalPoll; ; pause = (pause * 2).AtMost(Backoff.DefaultMaxPause))
         {
-            await Runtime.DelayAsync(pause, over);
+            if (!await Runtime.TryDelayAsync(pause, over)) return false;
             LeaderInfo? leader = await candidate.GetLeaderAsync(over);
 
             // A leader with this candidate's name is usually this candidate, whose campaign is about to end.
-            if (leader is not null && (leader.CandidateId != Options.CandidateId || leader == last)) return;
+            if (leader is not null && (leader.CandidateId != Options.CandidateId || leader == last)) return true;
             last = leader;
             if (candidate.Health.ServiceError is { } error && Runtime.Time.GetElapsedTime(began) > 2 * Options.LeaseDuration)
                 throw new LeaderElectionException(error.Message, isTransient: true);

@@ -41,7 +41,7 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
         {
             try
             {
-                await _wake.ReceiveAsync(pause, Set.Runtime.Time, over);
+                if ((await _wake.TryReceiveAsync(pause, Set.Runtime.Time, over)).IsCancelled) return;
                 await ReadAsync(leader, stopping);
                 long now = dispatcher.Now;
                 pause = _known!.ObserveAt(now) is { } at
