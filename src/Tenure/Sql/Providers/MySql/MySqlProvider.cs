@@ -124,15 +124,10 @@ internal sealed class MySqlProvider : SqlProvider
         bool Is(string product) => version.Contains(product, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <remarks>
-    /// Without autocommit, whoever switches it on would commit the run. With MariaDB's snapshot isolation, the run could change no row
-    /// that anybody has touched since its first read. MySQL and older versions of MariaDB lack that variable.
-    /// </remarks>
     public override async Task<string?> PrepareAtomicRunAsync(DbConnection connection, CancellationToken cancellationToken)
     {
         await using DbCommand command = connection.CreateCommand();
-        command.CommandText = "DO 0; SHOW VARIABLES WHERE variable_name = 'autocommit' AND value = 'OFF' "
-            + "OR variable_name = 'innodb_snapshot_isolation' AND value = 'ON'";
+        command.CommandText = MySqlSettings.ListUnfit(connection.ServerVersion);
         List<(string Name, string Value)> found =
             await command.ReadRowsAsync(row => (row.GetString(0), row.GetString(1)), cancellationToken);
         if (found is []) return null;
