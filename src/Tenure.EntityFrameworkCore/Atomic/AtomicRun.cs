@@ -33,7 +33,7 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         all.PreparesSessions = ConnectionFence.HasSessionSetup(owner);
         IRelationalConnection holder = owner.GetService<IRelationalConnection>();
         // The context's interceptors may choose the database, and the schema of the fence.
-        bool wasClosed = await holder.OpenAsync(lost);
+        bool wasClosed = await OpenAsync(owner, holder, lost);
         DbConnection connection = (holder.DbConnection as WorkConnection)?.Driver ?? holder.DbConnection;
         try
         {
@@ -106,6 +106,20 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
     }
 
     protected override bool ShouldRetryOn(Exception exception) => false;
+
+    private static async Task<bool> OpenAsync(DbContext owner, IRelationalConnection holder, CancellationToken lost)
+    {
+        ContextState? state = ContextFences.Of(owner)?.Find(owner)?.State;
+        state?.IsOpeningAtomic = true;
+        try
+        {
+            return await holder.OpenAsync(lost);
+        }
+        finally
+        {
+            state?.IsOpeningAtomic = false;
+        }
+    }
 
     private static void JoinUnlessDisposed(DbContext context)
     {

@@ -67,6 +67,9 @@ internal sealed class ContextState
     /// <summary>Whether EF Core itself is opening the connection.</summary>
     public bool IsOpening { get; set; }
 
+    /// <summary>Whether it is opened for an atomic run, whose transaction checks the token before the first command.</summary>
+    public bool IsOpeningAtomic { get; set; }
+
     /// <summary>Whether the application has opened it through EF Core, which then keeps it open, also after it had to reopen it.</summary>
     public bool IsKeptOpen { get; set; }
 

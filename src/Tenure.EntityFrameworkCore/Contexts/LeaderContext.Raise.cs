@@ -47,7 +47,9 @@ internal sealed partial class LeaderContext
 
         async Task VisitAsync(DbConnection through)
         {
-            bool hasFence = await fence.TryRaiseAsync(through, Token, cancellationToken);
+            // If the same connection string leads elsewhere this time, the atomic run's transaction finds that before any read.
+            bool isRaised = state.IsOpeningAtomic && fence.HasRaised(through, Token) && !ConnectionFence.HasSessionSetup(context);
+            bool hasFence = isRaised || await fence.TryRaiseAsync(through, Token, cancellationToken);
             if (hasFence && GuardMonitor.Of(fence) is { } monitor)
                 await monitor.VisitAsync(context, through, state.MayHaveChangedSchema, cancellationToken);
             Visited.Add(connection, hasFence);

@@ -97,7 +97,8 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     private Func<Task>? FindPreparation(DbConnection connection, DbContext? context, CancellationToken cancellationToken)
     {
         if (fences.Find(context) is not { State: var state } leader) return null;
-        state.IsKeptOpen |= state.StartingTransaction is null && !EntityFrameworkInternals.IsExecuting(context!);
+        bool isForFencedTransaction = state.StartingTransaction is not null || state.IsOpeningAtomic;
+        state.IsKeptOpen |= !isForFencedTransaction && !EntityFrameworkInternals.IsExecuting(context!);
         state.IsOpening = false;
         state.MayHaveChangedSchema = false;
         bool needsRaise = leader.NeedsRaise(connection);

@@ -7,9 +7,6 @@ RELEASE SAVEPOINT tenure_command
 -- AtomicTransaction (literal)
 ROLLBACK TO SAVEPOINT tenure_command; RELEASE SAVEPOINT tenure_command
 
--- AtomicTransaction (literal)
-SAVEPOINT tenure_command
-
 -- ConnectionSettings (literal)
 RESET
 

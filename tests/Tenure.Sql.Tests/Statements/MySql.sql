@@ -887,7 +887,7 @@ LEFT JOIN the_table AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope
 LEFT JOIN the_table AS membership FORCE INDEX (PRIMARY) ON membership.scope = CONCAT(CONVERT(@scope USING ascii) COLLATE ascii_bin, '#', wanted.scope)
 WHERE provisioned.scope = @scope AND provisioned.format = 1 AND IF(provisioned.token IS NULL, provisioned.number = 0,
     provisioned.number > 0 AND INSTR(provisioned.token, CONCAT(provisioned.scope, '#', provisioned.number, x'40')) = 1 AND RIGHT(provisioned.token, 1) <> x'40') AND (@trusted OR fence.number > 0)
-    AND (fence.scope IS NULL OR (fence.number < wanted.number AND fence.format = 1 AND IF(fence.token IS NULL, fence.number = 0,
+    AND (fence.scope IS NULL OR (fence.number <= wanted.number AND fence.format = 1 AND IF(fence.token IS NULL, fence.number = 0,
     fence.number > 0 AND INSTR(fence.token, CONCAT(fence.scope, '#', fence.number, x'40')) = 1 AND RIGHT(fence.token, 1) <> x'40'))))
 
 -- MySqlPartitionStatements List
@@ -1028,9 +1028,6 @@ ROLLBACK TO SAVEPOINT tenure_log; RELEASE SAVEPOINT tenure_log
 (SELECT COALESCE(DATABASE(), ''))
 
 -- MySqlProvider (literal)
-DO 0; SHOW VARIABLES WHERE variable_name = 'autocommit' AND value = 'OFF' OR variable_name = 'innodb_snapshot_isolation' AND value = 'ON'
-
--- MySqlProvider (literal)
 SELECT routine_name, routine_definition FROM information_schema.routines
 WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')
 
@@ -1084,3 +1081,9 @@ WHERE id IN (@id, @id1) AND version = CASE id WHEN @id THEN @expected WHEN @id1 
 (SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01 00:00:00', UTC_TIMESTAMP(6)) DIV 1000,
     CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF')
         THEN CONCAT(DATABASE(), ' on ', @@hostname, ':', @@port, ' with the server id ', @@server_id) END)
+
+-- MySqlSettings (literal)
+DO 0; SELECT 'autocommit', 'OFF' FROM DUAL WHERE NOT @@autocommit UNION ALL SELECT 'innodb_snapshot_isolation', 'ON' FROM DUAL WHERE @@innodb_snapshot_isolation
+
+-- MySqlSettings (literal)
+DO 0; SHOW VARIABLES WHERE variable_name = 'autocommit' AND value = 'OFF' OR variable_name = 'innodb_snapshot_isolation' AND value = 'ON'

@@ -188,6 +188,9 @@ END $tenure$
 -- PostgresElectionTables Grant
 GRANT SELECT, INSERT, UPDATE ON "the_schema"."the_table", "the_schema"."the_table_record" TO the_user
 
+-- PostgresFenceTable (literal)
+SELECT CAST(coalesce(max(CASE WHEN token=@token AND number=@number AND format=
+
 -- PostgresFenceTable Add
 INSERT INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0) ON CONFLICT DO NOTHING;
 ANALYZE the_name
@@ -297,6 +300,9 @@ SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_a
 
 -- PostgresFenceTable LockForTick
 SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true)),txid_current()FROM the_name WHERE scope=@scope FOR SHARE
+
+-- PostgresFenceTable LockOrFail
+SELECT CAST(coalesce(max(CASE WHEN token=@tenure_token AND number=@tenure_number AND format=1 THEN '1' END),'The fence does not have the token of this write') AS integer)FROM(SELECT format,number,token,num_nulls(set_config('tenure.token',@tenure_token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@tenure_token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @tenure_token THEN token END),true)),txid_current()FROM the_name WHERE scope=@tenure_scope FOR SHARE)AS fence
 
 -- PostgresFenceTable LockOwned
 SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true)),txid_current()FROM the_name WHERE scope=@scope FOR SHARE
@@ -593,8 +599,9 @@ WITH provisioned AS MATERIALIZED (
         (SELECT @trusted OR number > 0 FROM the_table WHERE scope = wanted.scope FOR NO KEY UPDATE SKIP LOCKED),
         (SELECT false FROM the_table WHERE scope = wanted.scope), @trusted)
     ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token
-    WHERE fence.number < excluded.number AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
-    ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END RETURNING scope, tableoid
+    WHERE (fence.number < excluded.number OR fence.token = excluded.token) AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
+    ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END
+    RETURNING scope, tableoid
 ), members AS (
     INSERT INTO the_table (scope, format, number) SELECT @scope || '#' || scope, 1, 0 FROM raised
     WHERE (SELECT true FROM the_table WHERE scope = @scope || '#' || raised.scope) IS NULL ON CONFLICT (scope) DO NOTHING

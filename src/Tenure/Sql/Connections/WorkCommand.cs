@@ -130,7 +130,9 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
         DbDataReader? reader = null;
         try
         {
-            own = await connection.PrepareAsync(_driver, isInScope, closes ? connection.CloseAsync : null, cancellationToken);
+            InlineCheck? inline = execute is Func<CommandBehavior, Task<int>> count ? new(() => count(behavior)) : null;
+            own = await connection.PrepareAsync(_driver, isInScope, inline, closes ? connection.CloseAsync : null, cancellationToken);
+            if (inline?.Changed is T changed) return changed;
             if (atomic is not null) RunFlow.Exempt();
             _batch = BatchIfNeeded();
             // The commit has to precede the close.

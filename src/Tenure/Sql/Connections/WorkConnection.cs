@@ -9,15 +9,28 @@ namespace Tenure;
 /// What a work of <c>AddTenure</c> gets in place of the container's connection, and what the contexts of an atomic run have. In
 /// such a run, it stands for the run's transaction. Elsewhere each of its transactions is fenced, and so is each single command.
 /// </summary>
-/// <param name="driver">The application's own connection.</param>
-/// <param name="origin">Finds the run of each command. Without a run, a command goes to the driver as it is.</param>
-internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnection
+internal class WorkConnection : DbConnection
 {
+    private readonly RunOrigin _origin;
     private WorkTransaction? _transaction;
     private (AtomicTransaction With, bool CanJoin)? _compared;
 
+    /// <param name="driver">The application's own connection.</param>
+    /// <param name="origin">Finds the run of each command. Without a run, a command goes to the driver as it is.</param>
+    public WorkConnection(DbConnection driver, RunOrigin origin)
+    {
+        Driver = driver;
+        _origin = origin;
+        AppearsOpen = driver.State == ConnectionState.Open;
+
+        // Nobody disposes of a context's wrapper. Its inherited finalizer would keep the whole run alive through a garbage collection.
+#pragma warning disable CA1816 // The drivers do the same in their constructors.
+        GC.SuppressFinalize(this);
+#pragma warning restore CA1816
+    }
+
     /// <summary>The application's own connection. It stays closed while this one stands for an atomic transaction.</summary>
-    public DbConnection Driver => driver;
+    public DbConnection Driver { get; }
 
     /// <summary>The atomic transaction that this connection stands for, if any.</summary>
     public AtomicTransaction? Atomic
@@ -25,13 +38,13 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
         get
         {
             if (AtomicTransaction.Of(Run?.Effect) is not { IsOpen: true } atomic) return null;
-            if (_compared?.With != atomic) _compared = (atomic, atomic.CanJoin(driver, driver.ConnectionString));
+            if (_compared?.With != atomic) _compared = (atomic, atomic.CanJoin(Driver, Driver.ConnectionString));
             return _compared.Value.CanJoin ? atomic : null;
         }
     }
 
     /// <summary>What the application sees in an atomic run. So EF Core still lets its interceptors prepare each session.</summary>
-    public bool AppearsOpen { get; set; } = driver.State == ConnectionState.Open;
+    public bool AppearsOpen { get; set; }
 
     public bool HasRolledBack => _transaction is { HasEnded: true, HasCommitted: false };
 
@@ -41,24 +54,24 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
     [AllowNull]
     public override string ConnectionString
     {
-        get => driver.ConnectionString;
+        get => Driver.ConnectionString;
         set
         {
-            if (Atomic is not { } atomic || atomic.Connection != driver) (driver.ConnectionString, _compared) = (value, null);
-            else if (!atomic.CanJoin(driver, value ?? "")) throw atomic.Refuse("move its own context to another database");
+            if (Atomic is not { } atomic || atomic.Connection != Driver) (Driver.ConnectionString, _compared) = (value, null);
+            else if (!atomic.CanJoin(Driver, value ?? "")) throw atomic.Refuse("move its own context to another database");
         }
     }
 
-    public override string Database => driver.Database;
+    public override string Database => Driver.Database;
 
-    public override string DataSource => driver.DataSource;
+    public override string DataSource => Driver.DataSource;
 
-    public override string ServerVersion => (Atomic?.Connection ?? driver).ServerVersion;
+    public override string ServerVersion => (Atomic?.Connection ?? Driver).ServerVersion;
 
     public override ConnectionState State =>
-        Atomic is null ? driver.State : AppearsOpen ? ConnectionState.Open : ConnectionState.Closed;
+        Atomic is null ? Driver.State : AppearsOpen ? ConnectionState.Open : ConnectionState.Closed;
 
-    public RunContext? Run => origin.Find(static run => run.Services?.FencesConnections == true);
+    public RunContext? Run => _origin.Find(static run => run.Services?.FencesConnections == true);
 
     public static WorkConnection Over(DbConnection driver, RunOrigin origin) =>
         driver.GetType().Name == "NpgsqlConnection" ? new NpgSqlConnection(driver, origin) : new WorkConnection(driver, origin);
@@ -85,14 +98,14 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
 
     public override void Open()
     {
-        if (Atomic is null) driver.Open();
+        if (Atomic is null) Driver.Open();
         AppearsOpen = true;
     }
 
     public override Task OpenAsync(CancellationToken cancellationToken)
     {
         AppearsOpen = true;
-        return Atomic is null ? driver.OpenAsync(cancellationToken) : Task.CompletedTask;
+        return Atomic is null ? Driver.OpenAsync(cancellationToken) : Task.CompletedTask;
     }
 
     /// <summary>Without Tenure, the write of a reader that is still open would have been committed.</summary>
@@ -101,7 +114,7 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
         LastReader?.Close();
         _transaction?.Dispose();
         AppearsOpen = false;
-        if (driver.State != ConnectionState.Closed && Atomic is null) driver.Close();
+        if (Driver.State != ConnectionState.Closed && Atomic is null) Driver.Close();
     }
 
     public override async Task CloseAsync()
@@ -110,7 +123,7 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
         if (LastReader is not null) await LastReader.CloseAsync();
         if (_transaction is not null) await _transaction.DisposeAsync();
         AppearsOpen = false;
-        if (driver.State != ConnectionState.Closed && Atomic is null) await driver.CloseAsync();
+        if (Driver.State != ConnectionState.Closed && Atomic is null) await Driver.CloseAsync();
     }
 
     public override async ValueTask DisposeAsync()
@@ -123,12 +136,12 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
     public override void ChangeDatabase(string databaseName)
     {
         if (Atomic is { } atomic) throw atomic.Refuse("change the database of its connection");
-        driver.ChangeDatabase(databaseName);
+        Driver.ChangeDatabase(databaseName);
     }
 
     public override void EnlistTransaction(System.Transactions.Transaction? transaction)
     {
-        if (Atomic is not { } atomic) driver.EnlistTransaction(transaction);
+        if (Atomic is not { } atomic) Driver.EnlistTransaction(transaction);
         else if (transaction is not null) throw atomic.Refuse("use a TransactionScope");
     }
 
@@ -144,20 +157,21 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
     /// <summary>Makes the driver's command safe to run. Returns the transaction to commit after it, if it has got its own.</summary>
     /// <param name="command">The driver's command.</param>
     /// <param name="isInScope">Whether the application's thread has a <c>TransactionScope</c>.</param>
+    /// <param name="inline">May run the command at once; null if the caller needs its rows.</param>
     /// <param name="afterwards">Follows the end of the returned transaction.</param>
     /// <param name="cancellationToken">Cancels the check.</param>
     public async Task<CommandTransaction?> PrepareAsync(
-        DbCommand command, bool isInScope, Func<Task>? afterwards, CancellationToken cancellationToken)
+        DbCommand command, bool isInScope, InlineCheck? inline, Func<Task>? afterwards, CancellationToken cancellationToken)
     {
         if (Run is not { } run)
         {
-            if (command.Connection != driver) command.Connection = driver;
+            if (command.Connection != Driver) command.Connection = Driver;
             command.Transaction = _transaction is OwnTransaction { HasEnded: false } open ? open.Driver : null;
             return null;
         }
 
         SqlFence fence = FenceOf(run);
-        SqlProvider provider = fence.Row(driver, run.Token).Provider;
+        SqlProvider provider = fence.Row(Driver, run.Token).Provider;
         if (run.IsOver && run.IsFirstStop()) provider.PrepareStop(clearsPools: true);
         run.ThrowIfOver("The DbConnection cannot run a command");
         string text = command.CommandText;
@@ -170,12 +184,12 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
             int timeout = command.CommandTimeout;
             if (command.Connection != atomic.Connection) command.Connection = atomic.Connection;
             command.CommandTimeout = timeout;
-            await atomic.EnterAsync(command, code, driver, writes);
+            await atomic.EnterAsync(command, code, Driver, writes);
             return null;
         }
 
-        if (command.Connection != driver) command.Connection = driver;
-        command.Transaction = CheckedTransaction.OpenOn(driver);
+        if (command.Connection != Driver) command.Connection = Driver;
+        command.Transaction = CheckedTransaction.OpenOn(Driver);
         if (writes) AtomicTransaction.Of(run.Effect)?.OnWriteBeside("a connection");
         if (command.Transaction is not null)
             return TransactionStatements.FindControl(code) is { } verb ? throw CannotRun($"{verb} in a transaction") : null;
@@ -185,22 +199,23 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
         if (!writes && (!provider.FunctionsCanWrite || AtomicTransaction.Of(run.Effect) is not null))
         {
             RunFlow.Exempt();
-            if (!fence.HasRaised(driver, run.Token)) await fence.TryRaiseAsync(driver, run.Token, cancellationToken);
+            if (!fence.HasRaised(Driver, run.Token)) await fence.TryRaiseAsync(Driver, run.Token, cancellationToken);
             return null;
         }
 
         if (isInScope && provider.Enlists)
         {
             bool isChecked = provider.AfterEnlistedWrite is not null
-                && await fence.TryCheckEnlistedAsync(driver, run.Token, cancellationToken);
+                && await fence.TryCheckEnlistedAsync(Driver, run.Token, cancellationToken);
             command.CommandText += isChecked ? provider.AfterEnlistedWrite : throw CannotRun("a command in this TransactionScope");
             return null;
         }
 
         if (TransactionStatements.LeavesOpen(code)) throw CannotRun("a BEGIN without its end");
         if (TransactionStatements.TurnsOffForeignKeys(code)) throw CannotRun("PRAGMA foreign_keys together with other statements");
+        if (inline is not null && await inline.TryRunAsync(fence, command, code, run.Token)) return null;
         command.Transaction = await BeginAsync(run, SessionStatements.LevelOf(text), TransactionKind.Implicit, cancellationToken);
-        return new CommandTransaction(command.Transaction, driver)
+        return new CommandTransaction(command.Transaction, Driver)
         {
             MayEndItself = TransactionStatements.FindControl(code) is not null,
             OnEndedAsync = async () =>
@@ -224,7 +239,7 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
         if (Atomic is { } atomic) return _transaction = await atomic.Savepoints.BeginAsync(this, isolationLevel);
         RunContext? run = Run;
         return _transaction = new OwnTransaction(this, run, run is null
-            ? await driver.BeginTransactionAsync(isolationLevel, cancellationToken)
+            ? await Driver.BeginTransactionAsync(isolationLevel, cancellationToken)
             : await BeginAsync(run, isolationLevel, TransactionKind.Explicit, cancellationToken));
     }
 
@@ -241,15 +256,15 @@ internal class WorkConnection(DbConnection driver, RunOrigin origin) : DbConnect
     private Task<DbTransaction> BeginAsync(RunContext run, IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken)
     {
         run.ThrowIfOver("The DbConnection cannot begin a transaction");
-        return FenceOf(run).BeginAndWatchAsync(driver, run.Token, level, kind, isHeld: () => Run == run, cancellationToken);
+        return FenceOf(run).BeginAndWatchAsync(Driver, run.Token, level, kind, isHeld: () => Run == run, cancellationToken);
     }
 
     private Task OnEndedAsync(RunContext? run)
     {
-        CheckedTransaction.OnEnded(driver);
-        ReopenCheck.Stop(driver);
-        if (run is null || driver.State != ConnectionState.Open) return Task.CompletedTask;
-        return FenceOf(run).Row(driver, run.Token).UnmarkAsync(run.Token, willClose: true);
+        CheckedTransaction.OnEnded(Driver);
+        ReopenCheck.Stop(Driver);
+        if (run is null || Driver.State != ConnectionState.Open) return Task.CompletedTask;
+        return FenceOf(run).Row(Driver, run.Token).UnmarkAsync(run.Token, willClose: true);
     }
 
     private sealed class OwnTransaction(WorkConnection owner, RunContext? run, DbTransaction begun) : WorkTransaction(owner, begun)

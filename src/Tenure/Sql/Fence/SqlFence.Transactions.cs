@@ -104,7 +104,7 @@ public sealed partial class SqlFence
         ReopenCheck.WhileWritableAsync(
             row.Connection, () => ReportingAsync(row, token, () => RaiseAndBeginAsync(row, token, level, cancellationToken)));
 
-    private static void OnAccepted(FencingToken token)
+    internal static void OnAccepted(FencingToken token)
     {
         token.Writes?.Accepted("sql", token);
         FailedWrites.OnAccepted(token);

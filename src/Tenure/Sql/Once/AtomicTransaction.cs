@@ -23,6 +23,13 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     private readonly Lock _gate = new();
     private (object Command, TaskCompletionSource Ended)? _running;
     private string? _restoreSession;
+
+    /// <summary>The savepoint to release before the next command. A commit that follows a write needs no such statement.</summary>
+    private string? _released;
+
+    /// <summary>After any other command, the transaction may be read-only until its savepoint is released.</summary>
+    private bool _wasWriteLast;
+
     private object? _lastUser;
     private DbDataReader? _lastReader;
     private InvalidOperationException? _refusal;
@@ -141,11 +148,12 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         // A procedure may commit, and an error outside the run's flow goes unnoticed.
         bool isProcedure = command.CommandType != CommandType.Text || code.Contains("CALL", StringComparison.OrdinalIgnoreCase);
         if (isProcedure || RunContext.Current != scope.Context) _mayBeAborted = true;
+        _wasWriteLast = writes;
         if (!writes) return;
         Savepoints.OnWrite(user);
         // An outbox holds a transaction, and catches the errors of its handlers. Other writes are spared the round trips.
         if (!errorsAbort || !Savepoints.AreOnlyOfOthers(user)) return;
-        await RunOrRefuseAsync($"SAVEPOINT {CommandSavepoint}");
+        await SaveAsync(CommandSavepoint);
         _hasCommandSavepoint = true;
     }
 
@@ -162,22 +170,31 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         }
     }
 
-    /// <summary>Runs a statement about savepoints, in a turn of its own.</summary>
-    /// <param name="choose">Returns the statement, or null if none is needed.</param>
+    /// <summary>Changes the savepoints, in a turn of its own.</summary>
+    /// <param name="change">May call <see cref="SaveAsync"/>, <see cref="Release"/> and <see cref="RollBackAsync"/>.</param>
     /// <param name="checksFirst">False for a rollback, which may be the cure of an error.</param>
-    public async Task ControlAsync(Func<string?> choose, bool checksFirst)
+    public async Task ControlAsync(Func<Task> change, bool checksFirst)
     {
         CallerContext.Leave();
-        await TakeTurnAsync(choose, checksFirst);
+        await TakeTurnAsync(change, checksFirst);
         try
         {
-            await RunOrRefuseAsync(choose());
+            await change();
         }
         finally
         {
-            Exit(choose);
+            Exit(change);
         }
     }
+
+    /// <summary>A profiler's wrapper of the transaction may lack the driver's method.</summary>
+    public Task SaveAsync(string savepoint) => Provider.DefersSavepoints && Transaction.SupportsSavepoints
+        ? RunOrRefuseAsync(() => Transaction.SaveAsync(savepoint))
+        : RunOrRefuseAsync($"SAVEPOINT {savepoint}");
+
+    public void Release(string savepoint) => _released = savepoint;
+
+    public Task RollBackAsync(string savepoint) => RunOrRefuseAsync($"ROLLBACK TO SAVEPOINT {savepoint}");
 
     /// <summary>Returns the error to throw. All later commands of the run get the first one.</summary>
     /// <param name="action">Completes the sentence "An atomic job cannot".</param>
@@ -310,6 +327,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             while (BeforeNextCommand.TryDequeue(out Func<Task>? free)) await free();
             if (_lastReader is { IsClosed: false }) throw Refuse(Overlap);
             if (_hasCommandSavepoint) await EndCommandSavepointAsync();
+            if (Interlocked.Exchange(ref _released, null) is { } released && !(command == this && _wasWriteLast))
+                await RunOrRefuseAsync($"RELEASE SAVEPOINT {released}");
             // After a deadlock, MySQL would commit each further statement.
             if (!checksFirst || !_mayBeAborted) return;
             _mayBeAborted = false;
@@ -331,7 +350,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         _hasCommandSavepoint = false;
         try
         {
-            await Row.ExecuteAsync($"RELEASE SAVEPOINT {CommandSavepoint}", Transaction);
+            await ExecuteAsync($"RELEASE SAVEPOINT {CommandSavepoint}");
         }
         catch (Exception exception) when (exception is DbException or InvalidOperationException)
         {
@@ -339,11 +358,15 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         }
     }
 
-    private async Task RunOrRefuseAsync(string? statement)
+    private Task ExecuteAsync(string statement) => Row.ExecuteAsync(statement, Transaction);
+
+    private Task RunOrRefuseAsync(string statement) => RunOrRefuseAsync(() => ExecuteAsync(statement));
+
+    private async Task RunOrRefuseAsync(Func<Task> control)
     {
         try
         {
-            await Row.ExecuteAsync(statement, Transaction);
+            await control();
         }
         // A session that a takeover has ended is not the job's fault.
         catch (Exception exception) when (

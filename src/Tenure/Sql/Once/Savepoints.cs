@@ -44,17 +44,22 @@ internal sealed class Savepoints(AtomicTransaction atomic)
         {
             if (!HasAny) _writers.Clear();
             _open.Add(new Savepoint(of, name, $"tenure_{++_lastNumber}", _writers.Count));
-            return $"SAVEPOINT {_open[^1].Sql}";
+            return atomic.SaveAsync(_open[^1].Sql);
         },
         checksFirst: true);
 
     /// <inheritdoc cref="SaveAsync" path="/param"/>
-    public Task ReleaseAsync(NestedTransaction of, string? name) =>
-        atomic.ControlAsync(() => Release(IndexOf(of, name)), checksFirst: true);
+    public Task ReleaseAsync(NestedTransaction of, string? name) => atomic.ControlAsync(
+        () =>
+        {
+            Release(IndexOf(of, name));
+            return Task.CompletedTask;
+        },
+        checksFirst: true);
 
     /// <inheritdoc cref="SaveAsync" path="/param"/>
     public Task RollBackAsync(NestedTransaction of, string? name) =>
-        atomic.ControlAsync(() => RollBack(IndexOf(of, name)), checksFirst: false);
+        atomic.ControlAsync(() => RollBackAsync(IndexOf(of, name)), checksFirst: false);
 
     public async Task RollBackAllAsync()
     {
@@ -66,17 +71,17 @@ internal sealed class Savepoints(AtomicTransaction atomic)
             ? index
             : throw new InvalidOperationException($"The transaction has no savepoint '{name}'.");
 
-    private string? Release(int index)
+    private void Release(int index)
     {
         Savepoint released = _open[index];
         List<Savepoint> others = [.. _open.Skip(index).Where(each => each.Of != released.Of)];
         _open.RemoveRange(index, _open.Count - index);
         _open.AddRange(others);
         // The statement would also release the later savepoints of others.
-        return others is [] ? $"RELEASE SAVEPOINT {released.Sql}" : null;
+        if (others is []) atomic.Release(released.Sql);
     }
 
-    private string? RollBack(int index)
+    private Task RollBackAsync(int index)
     {
         Savepoint target = _open[index];
         // Without Tenure, the other write would stay. The cause of the rollback may pass, so the job gets another attempt.
@@ -84,7 +89,8 @@ internal sealed class Savepoints(AtomicTransaction atomic)
             throw atomic.Refuse("roll back a transaction during which another context or connection has written", isFinal: false);
         _writers.RemoveRange(target.WritesBefore, _writers.Count - target.WritesBefore);
         _open.RemoveRange(index + 1, _open.Count - index - 1);
-        return $"ROLLBACK TO SAVEPOINT {target.Sql}" + (target.Name is null ? $"; {Release(index)}" : "");
+        if (target.Name is null) Release(index);
+        return atomic.RollBackAsync(target.Sql);
     }
 
     private sealed record Savepoint(NestedTransaction Of, string? Name, string Sql, int WritesBefore);

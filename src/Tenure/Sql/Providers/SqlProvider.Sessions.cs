@@ -125,6 +125,9 @@ internal abstract partial class SqlProvider
     /// </summary>
     public virtual Task PrepareCommitAsync(DbTransaction transaction) => Task.CompletedTask;
 
+    /// <summary>Whether the driver sends the savepoint of <see cref="DbTransaction.SaveAsync"/> with the next command.</summary>
+    public virtual bool DefersSavepoints => false;
+
     /// <summary>Only the drivers' own method keeps their passwords and TLS callbacks. A wrapped connection lacks it.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the method, the caller uses the pool.")]
     protected static async Task<DbConnection?> CloneWithoutPoolAsync(DbConnection connection, string furtherSettings = "")

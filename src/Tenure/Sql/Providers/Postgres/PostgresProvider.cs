@@ -187,6 +187,8 @@ internal sealed class PostgresProvider : SqlProvider
     /// <remarks>A savepoint fails in an aborted transaction, and Npgsql sends it in the commit's round trip.</remarks>
     public override Task PrepareCommitAsync(DbTransaction transaction) => transaction.SaveAsync("tenure");
 
+    public override bool DefersSavepoints => true;
+
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Npgsql's own code uses the property.")]
     private static bool? IsBroken(DbConnection connection) =>
         connection.GetType().GetProperty("FullState")?.GetValue(connection) is ConnectionState state

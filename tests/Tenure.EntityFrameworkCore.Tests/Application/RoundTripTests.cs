@@ -1,0 +1,179 @@
+using System.Data;
+using System.Data.Common;
+using Dapper;
+using Microsoft.Extensions.Logging;
+using Npgsql;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+/// <summary>What a run sends to PostgreSQL, as the driver's log shows it.</summary>
+public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<PostgresDatabase>, IDisposable
+{
+    private const string Insert = "INSERT INTO orders (text) VALUES (@text)";
+
+    private readonly LineLog _log = new(LogLevel.Information);
+    private NpgsqlDataSource? _source;
+
+    private string[] Requests => [.. _log.Texts.Where(line => line.Contains("execution completed", StringComparison.Ordinal))];
+
+    public void Dispose()
+    {
+        _source?.Dispose();
+        _log.Dispose();
+    }
+
+    [SkippableFact]
+    public async Task An_atomic_job_with_one_save_adds_four_requests_to_its_raise()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: true);
+        await host.RunAsync(job => job.Shop.AddOrderAsync("tick"));
+
+        await host.Tester.RunJobAsync(new Tick(host.Name, DateTimeOffset.UtcNow.AddSeconds(10)));
+
+        // The fence, the read and the write of the position, the save, and the commit.
+        int raise = Array.FindLastIndex(Requests, request => request.Contains("WITH provisioned", StringComparison.Ordinal));
+        Requests[(raise + 1)..].Length.ShouldBe(5, string.Join('\n', Requests[(raise + 1)..]));
+        (await database.ReadAsync()).ShouldBe(["seed", "tick", "tick"]);
+    }
+
+    [SkippableFact]
+    public async Task A_savepoint_in_raw_SQL_outlasts_the_saves_around_it()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: true);
+
+        await host.RunAsync(async job =>
+        {
+            await job.Shop.AddOrderAsync("kept");
+            await job.Connection.ExecuteAsync("SAVEPOINT own");
+            await job.Shop.AddOrderAsync("undone");
+            await job.Connection.ExecuteAsync("ROLLBACK TO SAVEPOINT own");
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "kept"]);
+    }
+
+    [SkippableFact]
+    public async Task An_atomic_job_commits_after_a_read_only_transaction()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: true);
+
+        await host.RunAsync(async job =>
+        {
+            await job.Shop.AddOrderAsync("tick");
+            await job.Connection.OpenAsync();
+            await using DbTransaction report = await job.Connection.BeginTransactionAsync();
+            await job.Connection.ExecuteAsync("SET TRANSACTION READ ONLY");
+            await report.CommitAsync();
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "tick"]);
+    }
+
+    [SkippableFact]
+    public async Task A_plain_write_and_its_check_are_one_request()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: false);
+
+        await host.RunAsync(async job =>
+        {
+            await job.Connection.OpenAsync();
+            int before = Requests.Length;
+
+            // The fence's own statements have parameters of these names.
+            const string Text = "INSERT INTO orders (text) SELECT concat(@token, @scope, n) FROM generate_series(1, @number) AS n;";
+            (await job.Connection.ExecuteAsync(Text, new { token = "a", scope = "b", number = 2 })).ShouldBe(2);
+            (await job.Connection.ExecuteAsync(Insert, new[] { new { text = "one" }, new { text = "two" } })).ShouldBe(2);
+            Requests.Length.ShouldBe(before + 3);
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "ab1", "ab2", "one", "two"]);
+    }
+
+    [SkippableFact]
+    public async Task A_write_is_refused_if_the_fence_has_moved_on_since_the_raise()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: false);
+
+        await Should.ThrowAsync<FenceRefusedException>(host.RunAsync(async job =>
+        {
+            await job.Connection.ExecuteAsync(Insert, new { text = "in time" });
+            await SetFenceAsync(host, "number = number + 1, token = scope || '#' || number + 1 || '@next'");
+            await job.Connection.ExecuteAsync(Insert, new { text = "late" });
+        }));
+
+        (await database.ReadAsync()).ShouldBe(["seed", "in time"]);
+    }
+
+    [SkippableFact]
+    public async Task A_write_lands_once_if_a_restore_has_taken_the_fence_back()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: false);
+
+        await host.RunAsync(async job =>
+        {
+            await SetFenceAsync(host, "number = 0, token = NULL");
+            (await job.Connection.ExecuteAsync(Insert, new { text = "once" })).ShouldBe(1);
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "once"]);
+    }
+
+    [SkippableFact]
+    public async Task A_stream_is_sent_only_once()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: false);
+
+        await host.RunAsync(async job =>
+        {
+            await SetFenceAsync(host, "number = 0, token = NULL");
+            await job.Connection.OpenAsync();
+            await using DbCommand command = job.Connection.CreateCommand();
+            command.CommandText = "INSERT INTO orders (text) VALUES (convert_from(@content, 'UTF8'))";
+            command.AddParameter("content", new MemoryStream([.. "file"u8]));
+            await command.ExecuteNonQueryAsync();
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "file"]);
+    }
+
+    [SkippableTheory]
+    [InlineData("INSERT INTO orders (text) VALUES (NULL)", "23502")]
+    [InlineData("INSERT INTO nowhere VALUES (1)", "42P01")]
+    public async Task A_write_keeps_its_own_error(string text, string state)
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: false);
+
+        (await Should.ThrowAsync<DbException>(host.RunAsync(job => job.Connection.ExecuteAsync(text)))).SqlState.ShouldBe(state);
+    }
+
+    [SkippableFact]
+    public async Task An_output_parameter_gets_the_value_of_its_write()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: false);
+        DynamicParameters parameters = new();
+        parameters.Add("result", dbType: DbType.String, direction: ParameterDirection.Output);
+
+        await host.RunAsync(job => job.Connection.ExecuteAsync("INSERT INTO orders (text) VALUES ('out') RETURNING text", parameters));
+
+        parameters.Get<string>("result").ShouldBe("out");
+    }
+
+    private async Task<AtomicHost> CreateHostAsync(bool isAtomic)
+    {
+        await database.ResetAsync();
+        await using Shop shop = database.Open();
+        _source = new NpgsqlDataSourceBuilder(shop.Database.GetConnectionString()).UseLoggerFactory(_log).Build();
+        return new(database)
+        {
+            IsAtomic = isAtomic,
+            Register = services => services.AddDbContext<Shop>(options => TestContext.AllowMany(options).UseNpgsql(_source)),
+        };
+    }
+
+    private async Task SetFenceAsync(AtomicHost host, string values)
+    {
+        using IDisposable outside = Leadership.Suppress();
+        await using DbConnection other = database.Connect();
+        (await other.ExecuteAsync($"UPDATE tenure_fence SET {values} WHERE scope = @Name", new { host.Name })).ShouldBe(1);
+    }
+}
