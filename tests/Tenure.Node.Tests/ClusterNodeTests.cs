@@ -60,33 +60,15 @@ public sealed class ClusterNodeTests : IAsyncLifetime
     {
         NodeOptions[] options = Options(3);
         foreach (NodeOptions option in options) Start(option);
-        int unknown = 0;
-        for (int i = 0; i < 30; i++) await PutAsync(_nodes[i % 3], $"{i}");
+        for (int i = 0; i < 30; i++) await _nodes[i % 3].ProposeAsync(Put($"{i}", "x"), Deadline);
         ClusterNode leader = await LeaderAsync();
 
         await Stop(leader);
 
-        await PutAsync(_nodes[0], "after");
+        await _nodes[0].ProposeAsync(Put("after", "x"), Deadline);
         StoreRoot[] roots = [await _nodes[0].ReadAsync(Deadline), await _nodes[1].ReadAsync(Deadline)];
         roots[0].Hash().ShouldBe(roots[1].Hash());
-        roots[0].Revision.Value.ShouldBeInRange(32, 32 + unknown);
-
-        // On a busy machine, the leader may change, and a proposal that was on its way then has an unknown outcome.
-        async Task PutAsync(ClusterNode node, string key)
-        {
-            while (true)
-            {
-                try
-                {
-                    await node.ProposeAsync(Put(key, "x"), Deadline);
-                    return;
-                }
-                catch (NodeException exception) when (exception.Failure == NodeFailure.TimedOut && unknown < 3)
-                {
-                    unknown++;
-                }
-            }
-        }
+        roots[0].Revision.ShouldBe(new Revision(32));
     }
 
     [Fact]
