@@ -17,6 +17,8 @@ internal sealed class AtomicHost(Database database) : IAsyncDisposable
     /// <summary>Registers the context, and further services.</summary>
     public Action<IServiceCollection>? Register { get; init; }
 
+    public Action<TenureBuilder>? Configure { get; init; }
+
     /// <summary>The ids of all warnings and errors.</summary>
     public IEnumerable<int> Warnings => _log.Ids;
 
@@ -32,6 +34,7 @@ internal sealed class AtomicHost(Database database) : IAsyncDisposable
         if (Register is null) builder.Services.AddDbContext<Shop>(options => database.Configure(options, retry: true));
         Register?.Invoke(builder.Services);
         TenureBuilder tenure = builder.Services.AddWorkTester().AddTenure<Shop>($"of-{Name}");
+        Configure?.Invoke(tenure);
         if (IsAtomic) tenure.AddAtomicJob<Code>(Name, Schedule.Never, (code, _) => job(code));
         else tenure.AddJob<Code>(Name, Schedule.Never, (code, _) => job(code));
         _host = builder.Build();

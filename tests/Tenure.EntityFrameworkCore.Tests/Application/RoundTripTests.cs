@@ -1,8 +1,10 @@
 using System.Data;
 using System.Data.Common;
 using Dapper;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
 using Npgsql;
+using StackExchange.Profiling.Data;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
@@ -67,6 +69,38 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
         });
 
         (await database.ReadAsync()).ShouldBe(["seed", "tick"]);
+    }
+
+    [SkippableFact]
+    public async Task An_atomic_job_has_savepoints_on_a_connection_of_MiniProfiler()
+    {
+        await using AtomicHost host = new(database)
+        {
+            Configure = tenure => tenure.Configure(options => options.Fence.Dialect = SqlDialect.PostgreSql),
+            Register = services => services.AddDbContext<Shop>(options =>
+                TestContext.AllowMany(options).UseNpgsql(new Profiled(database.Connect()), contextOwnsConnection: true)),
+        };
+
+        await host.RunAsync(async job =>
+        {
+            await job.Shop.AddOrderAsync("kept");
+            await using IDbContextTransaction transaction = await job.Shop.Database.BeginTransactionAsync();
+            await job.Shop.AddOrderAsync("undone");
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "kept"]);
+    }
+
+    [SkippableFact]
+    public async Task A_multiplexed_write_has_a_transaction_and_so_a_session_of_its_own()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: false, isMultiplexed: true);
+
+        await host.RunAsync(job => job.Connection.ExecuteAsync(Insert, new { text = "one" }));
+
+        Requests.Where(request => request.Contains("INSERT INTO orders", StringComparison.Ordinal))
+            .ShouldHaveSingleItem().ShouldNotContain("tenure_fence");
+        (await database.ReadAsync()).ShouldBe(["seed", "one"]);
     }
 
     [SkippableFact]
@@ -158,11 +192,12 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
         parameters.Get<string>("result").ShouldBe("out");
     }
 
-    private async Task<AtomicHost> CreateHostAsync(bool isAtomic)
+    private async Task<AtomicHost> CreateHostAsync(bool isAtomic, bool isMultiplexed = false)
     {
         await database.ResetAsync();
         await using Shop shop = database.Open();
-        _source = new NpgsqlDataSourceBuilder(shop.Database.GetConnectionString()).UseLoggerFactory(_log).Build();
+        string text = shop.Database.GetConnectionString()!;
+        _source = new NpgsqlDataSourceBuilder(isMultiplexed ? PostgresServer.Multiplexed(text) : text).UseLoggerFactory(_log).Build();
         return new(database)
         {
             IsAtomic = isAtomic,
@@ -175,5 +210,11 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
         using IDisposable outside = Leadership.Suppress();
         await using DbConnection other = database.Connect();
         (await other.ExecuteAsync($"UPDATE tenure_fence SET {values} WHERE scope = @Name", new { host.Name })).ShouldBe(1);
+    }
+
+    /// <summary>Tenure refuses a connection that it cannot copy.</summary>
+    private sealed class Profiled(DbConnection driver) : ProfiledDbConnection(driver, profiler: null), ICloneable
+    {
+        public object Clone() => new Profiled((DbConnection)((ICloneable)WrappedConnection).Clone());
     }
 }

@@ -65,6 +65,22 @@ public abstract class ServerUnprovisionedTests<TDatabase>(TDatabase database) : 
     }
 
     [SkippableFact]
+    public async Task A_batch_raises_its_other_jobs_if_the_leader_of_a_new_one_cannot_be_confirmed()
+    {
+        (SqlFence fence, FencingToken first) = await LeadAsync("job");
+        await RaiseAsync("job", fence, first);
+        (_, FencingToken known) = await LeadAsync("job");
+        await using Leadership added = await Backend.WinAsync("new");
+        added.Admit(new TokenOrigin("shop"));
+        Backend.AfterRead = () => throw new LeaderElectionException("The backend is down.", isTransient: true);
+
+        (await fence.RaiseTogetherAsync(await OpenAsync(), [known, added.Token], default)).ShouldBe(["other"]);
+
+        (await TokensAsync(known)).ShouldBe([known.ToString()]);
+        (await TokensAsync(added.Token)).ShouldBeEmpty();
+    }
+
+    [SkippableFact]
     public async Task The_session_keeps_its_own_limit_for_idling()
     {
         string query = Database is PostgresDatabase ? "SHOW idle_in_transaction_session_timeout" : "SELECT CAST(@@wait_timeout AS char)";
