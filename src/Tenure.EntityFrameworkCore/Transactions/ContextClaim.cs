@@ -69,7 +69,7 @@ internal sealed class ContextClaim(DbContext owner, string tickId, Guid transact
         FenceRow row = claim.Row;
         await row.RequireIntactAsync(Method, async () =>
         {
-            if (row.OwnsTransaction) await claim.CompleteAsync(transaction, last: null);
+            if (row.OwnsTransaction) await claim.CompleteAsync(transaction, first: null, last: null);
             else await row.ExecuteAsync(row.Table.RequireTransaction, transaction);
             await row.Provider.PrepareCommitAsync(transaction);
         });

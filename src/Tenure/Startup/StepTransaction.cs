@@ -39,7 +39,8 @@ internal sealed class StepTransaction : IEffect
         await CaughtErrors.RunAsync(
             work, error => GuardRefusals.IsRefusal(error) ? "A guard has refused a write of the step. Write in its transaction." : null);
         cancellationToken.ThrowIfCancellationRequested();
-        await row.RequireIntactAsync("SeedAtStartup", () => versions.EndEffectAsync(transaction, kind, Running, Done, last: null));
+        await row.RequireIntactAsync(
+            "SeedAtStartup", () => versions.EndEffectAsync(transaction, kind, Running, Done, first: null, last: null));
     }
 
     public void OnWriteBeside(string writer)

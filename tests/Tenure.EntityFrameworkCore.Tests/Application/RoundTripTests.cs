@@ -4,6 +4,7 @@ using Dapper;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
 using Npgsql;
+using NpgsqlTypes;
 using StackExchange.Profiling.Data;
 
 namespace Tenure.EntityFrameworkCore.Tests;
@@ -12,6 +13,7 @@ namespace Tenure.EntityFrameworkCore.Tests;
 public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<PostgresDatabase>, IDisposable
 {
     private const string Insert = "INSERT INTO orders (text) VALUES (@text)";
+    private const string Serializable = "-c default_transaction_isolation=serializable";
 
     private readonly LineLog _log = new(LogLevel.Information);
     private NpgsqlDataSource? _source;
@@ -54,8 +56,10 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
         (await database.ReadAsync()).ShouldBe(["seed", "kept"]);
     }
 
-    [SkippableFact]
-    public async Task An_atomic_job_commits_after_a_read_only_transaction()
+    [SkippableTheory]
+    [InlineData("SELECT 1")]
+    [InlineData("DO $$ BEGIN END $$")]
+    public async Task An_atomic_job_commits_after_a_read_only_transaction(string last)
     {
         await using AtomicHost host = await CreateHostAsync(isAtomic: true);
 
@@ -65,6 +69,7 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
             await job.Connection.OpenAsync();
             await using DbTransaction report = await job.Connection.BeginTransactionAsync();
             await job.Connection.ExecuteAsync("SET TRANSACTION READ ONLY");
+            await job.Connection.ExecuteAsync(last);
             await report.CommitAsync();
         });
 
@@ -94,7 +99,7 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
     [SkippableFact]
     public async Task A_multiplexed_write_has_a_transaction_and_so_a_session_of_its_own()
     {
-        await using AtomicHost host = await CreateHostAsync(isAtomic: false, isMultiplexed: true);
+        await using AtomicHost host = await CreateHostAsync(isAtomic: false, PostgresServer.Multiplexed);
 
         await host.RunAsync(job => job.Connection.ExecuteAsync(Insert, new { text = "one" }));
 
@@ -113,7 +118,7 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
             await job.Connection.OpenAsync();
             int before = Requests.Length;
 
-            // The fence's own statements have parameters of these names.
+            // The fence's other statements have parameters of these names.
             const string Text = "INSERT INTO orders (text) SELECT concat(@token, @scope, n) FROM generate_series(1, @number) AS n;";
             (await job.Connection.ExecuteAsync(Text, new { token = "a", scope = "b", number = 2 })).ShouldBe(2);
             (await job.Connection.ExecuteAsync(Insert, new[] { new { text = "one" }, new { text = "two" } })).ShouldBe(2);
@@ -121,6 +126,58 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
         });
 
         (await database.ReadAsync()).ShouldBe(["seed", "ab1", "ab2", "one", "two"]);
+    }
+
+    /// <remarks>Npgsql finds five or more parameters through an index. A name that it misses is an operator and a column.</remarks>
+    [SkippableFact]
+    public async Task A_command_keeps_its_parameters_for_each_execution()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: false);
+
+        await host.RunAsync(async job =>
+        {
+            await job.Connection.OpenAsync();
+            for (int count = 1; count <= 7; count++)
+            {
+                await using DbCommand command = job.Connection.CreateCommand();
+                command.CommandText = "INSERT INTO orders (text) SELECT concat(@number) FROM (SELECT -1 AS number) AS other";
+                command.AddParameter("number", 0);
+                while (command.Parameters.Count < count) command.AddParameter($"unused{command.Parameters.Count}", 0);
+                foreach (int number in (int[])[7, 8, 9])
+                {
+                    command.Parameters[0].Value = number;
+                    await command.ExecuteNonQueryAsync();
+                }
+            }
+        });
+
+        string.Concat((await database.ReadAsync()).Skip(1)).ShouldBe(string.Concat(Enumerable.Repeat("789", 7)));
+    }
+
+    [SkippableFact]
+    public async Task A_write_that_cannot_be_serialized_fails_as_without_Tenure()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: false, text => $"{text};Options={Serializable}");
+        await using DbConnection other = database.Connect();
+
+        await host.RunAsync(async job =>
+        {
+            await OutsideAsync(async () =>
+            {
+                await other.OpenAsync();
+                await other.ExecuteAsync("BEGIN; UPDATE orders SET text = 'other'");
+            });
+            Task write = job.Connection.ExecuteAsync("UPDATE orders SET text = 'job'");
+            await OutsideAsync(async () =>
+            {
+                const string Blocks = "SELECT count(*) > 0 FROM pg_locks WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid))";
+                await Eventually.IsTrueAsync("the write waits", _ => other.ExecuteScalarAsync<bool>(Blocks));
+                await other.ExecuteAsync("COMMIT");
+            });
+            (await Should.ThrowAsync<DbException>(write)).SqlState.ShouldBe("40001");
+        });
+
+        (await database.ReadAsync()).ShouldBe(["other"]);
     }
 
     [SkippableFact]
@@ -152,22 +209,32 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
         (await database.ReadAsync()).ShouldBe(["seed", "once"]);
     }
 
-    [SkippableFact]
-    public async Task A_stream_is_sent_only_once()
+    [SkippableTheory]
+    [InlineData("convert_from(@content, 'UTF8')")]
+    [InlineData("CAST(@content AS text)")]
+    public async Task A_value_that_can_be_read_only_once_is_sent_only_once(string value)
     {
         await using AtomicHost host = await CreateHostAsync(isAtomic: false);
+        Queue<int> numbers = new([1, 2]);
 
         await host.RunAsync(async job =>
         {
             await SetFenceAsync(host, "number = 0, token = NULL");
             await job.Connection.OpenAsync();
             await using DbCommand command = job.Connection.CreateCommand();
-            command.CommandText = "INSERT INTO orders (text) VALUES (convert_from(@content, 'UTF8'))";
-            command.AddParameter("content", new MemoryStream([.. "file"u8]));
+            command.CommandText = $"INSERT INTO orders (text) VALUES ({value})";
+            command.Parameters.Add(value.StartsWith("CAST", StringComparison.Ordinal)
+                ? new NpgsqlParameter("content", NpgsqlDbType.Json) { Value = new { n = Drain() } }
+                : new NpgsqlParameter("content", new MemoryStream([.. """{"n":[1,2]}"""u8])));
             await command.ExecuteNonQueryAsync();
         });
 
-        (await database.ReadAsync()).ShouldBe(["seed", "file"]);
+        (await database.ReadAsync()).ShouldBe(["seed", """{"n":[1,2]}"""]);
+
+        IEnumerable<int> Drain()
+        {
+            while (numbers.TryDequeue(out int number)) yield return number;
+        }
     }
 
     [SkippableTheory]
@@ -192,12 +259,17 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
         parameters.Get<string>("result").ShouldBe("out");
     }
 
-    private async Task<AtomicHost> CreateHostAsync(bool isAtomic, bool isMultiplexed = false)
+    private static async Task OutsideAsync(Func<Task> action)
+    {
+        using (Leadership.Suppress()) await action();
+    }
+
+    private async Task<AtomicHost> CreateHostAsync(bool isAtomic, Func<string, string>? configure = null)
     {
         await database.ResetAsync();
         await using Shop shop = database.Open();
         string text = shop.Database.GetConnectionString()!;
-        _source = new NpgsqlDataSourceBuilder(isMultiplexed ? PostgresServer.Multiplexed(text) : text).UseLoggerFactory(_log).Build();
+        _source = new NpgsqlDataSourceBuilder(configure?.Invoke(text) ?? text).EnableDynamicJson().UseLoggerFactory(_log).Build();
         return new(database)
         {
             IsAtomic = isAtomic,

@@ -189,7 +189,7 @@ END $tenure$
 GRANT SELECT, INSERT, UPDATE ON "the_schema"."the_table", "the_schema"."the_table_record" TO the_user
 
 -- PostgresFenceTable (literal)
-SELECT CAST(coalesce(max(CASE WHEN token=@token AND number=@number AND format=
+SELECT CAST(coalesce(max(CASE WHEN token=@token AND number=
 
 -- PostgresFenceTable Add
 INSERT INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0) ON CONFLICT DO NOTHING;
@@ -302,7 +302,7 @@ SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_a
 SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true)),txid_current()FROM the_name WHERE scope=@scope FOR SHARE
 
 -- PostgresFenceTable LockOrFail
-SELECT CAST(coalesce(max(CASE WHEN token=@tenure_token AND number=@tenure_number AND format=1 THEN '1' END),'The fence does not have the token of this write') AS integer)FROM(SELECT format,number,token,num_nulls(set_config('tenure.token',@tenure_token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@tenure_token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @tenure_token THEN token END),true)),txid_current()FROM the_name WHERE scope=@tenure_scope FOR SHARE)AS fence
+SELECT CAST(coalesce(max(CASE WHEN token=E'the_scope#7\x40the\x2520holder' AND number=7 AND format=1 THEN '1' END),'The fence does not have the token of this write') AS integer)FROM(SELECT format,number,token,num_nulls(set_config('tenure.token',E'the_scope#7\x40the\x2520holder',true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(E'the_scope#7\x40the\x2520holder',CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN E'the_scope#7\x40the\x2520holder' THEN token END),true)),txid_current()FROM the_name WHERE scope=E'the_scope' FOR SHARE)AS fence
 
 -- PostgresFenceTable LockOwned
 SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true)),txid_current()FROM the_name WHERE scope=@scope FOR SHARE

@@ -23,18 +23,15 @@ internal sealed partial class InlineCheck(Func<Task<int>> execute)
     {
         DbConnection connection = command.Connection!;
         FenceRow row = fence.Row(connection, token);
-        if (row.Table.LockOrFail is not { } check || !CanFollow(command, code) || !fence.HasRaised(connection, token)) return false;
+        string? check = row.Table.LockOrFail(FenceRow.KeyOf(row.Scope, isGroup: false), token);
+        if (check is null || !CanFollow(command, code) || !fence.HasRaised(connection, token)) return false;
 
         // After a lost transaction, the connection may be in a read-only one. A multiplexed command would share its session with others.
         if (FencedConnection.Find(connection)?.Reopening is not null || row.Provider.IsMultiplexed(connection)) return false;
         string text = command.CommandText;
-        int own = command.Parameters.Count;
         try
         {
             command.CommandText = $"{check};\n{text}";
-            command.AddParameter($"{FenceTable.OwnParameter}scope", FenceRow.KeyOf(row.Scope, isGroup: false));
-            command.AddParameter($"{FenceTable.OwnParameter}number", token.Number);
-            command.AddParameter($"{FenceTable.OwnParameter}token", token.ToString());
             Changed = await execute();
             SqlFence.OnAccepted(token);
             return true;
@@ -46,24 +43,27 @@ internal sealed partial class InlineCheck(Func<Task<int>> execute)
         finally
         {
             command.CommandText = text;
-            while (command.Parameters.Count > own) command.Parameters.RemoveAt(own);
         }
     }
 
     private static bool CanFollow(DbCommand command, string code) =>
         command.CommandType == CommandType.Text && OneWrite().IsMatch(code) && command.Parameters.Cast<DbParameter>().All(IsPlain);
 
-    /// <summary>
-    /// A positional parameter allows no second statement, and an output parameter would read the check's row. A stream would be empty if
-    /// the write has to be sent again.
-    /// </summary>
-    private static bool IsPlain(DbParameter parameter) =>
-        parameter is { ParameterName: not "", Direction: ParameterDirection.Input, Value: not (Stream or TextReader) };
+    /// <summary>A positional parameter allows no second statement, and an output parameter would read the check's row.</summary>
+    private static bool IsPlain(DbParameter parameter) => parameter is { ParameterName: not "", Direction: ParameterDirection.Input }
+        && (parameter.Value is null or DBNull || CanBeSentTwice(parameter.Value.GetType()));
 
-    /// <summary>If the write itself has caused such an error, it was rolled back, so it is safe to send it again.</summary>
+    /// <summary>Any other object may be used up by then, as a stream or a lazy sequence is.</summary>
+    private static bool CanBeSentTwice(Type type) =>
+        type.IsArray ? CanBeSentTwice(type.GetElementType()!) : type.IsValueType || type == typeof(string);
+
+    /// <summary>
+    /// If the write itself has caused such an error, it was rolled back, and will fail again. A conflict is left to the caller, because
+    /// the usual transaction may have a weaker isolation level.
+    /// </summary>
     private static bool MayBeOfCheck(FenceRow row, DbException exception) =>
         exception.Message.Contains(FenceTable.CheckFailed, StringComparison.Ordinal)
-        || row.Classify(exception) is SqlErrorKind.NoTable or SqlErrorKind.Denied or SqlErrorKind.ReadOnly or SqlErrorKind.Conflict;
+        || row.Classify(exception) is SqlErrorKind.NoTable or SqlErrorKind.Denied or SqlErrorKind.ReadOnly;
 
     [GeneratedRegex(@"^\s*(INSERT|UPDATE|DELETE|MERGE)\b[^;]*(;\s*)?\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex OneWrite();

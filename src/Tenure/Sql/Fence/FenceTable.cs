@@ -31,9 +31,6 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// <summary>How long a new leader lets the transactions of the former one finish, in milliseconds.</summary>
     public const int WaitTimeout = 250;
 
-    /// <summary>Begins the names of the parameters of <see cref="LockOrFail"/>, which stand beside the application's.</summary>
-    public const string OwnParameter = "@tenure_";
-
     /// <summary>A part of the error of <see cref="LockOrFail"/>.</summary>
     public const string CheckFailed = "The fence does not have the token of this write";
 
@@ -121,7 +118,10 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// <see cref="Lock"/> for an <see cref="InlineCheck"/>, which fails unless the row has the token. Null if the statements of a request
     /// do not commit together.
     /// </summary>
-    public virtual string? LockOrFail => null;
+    /// <remarks>
+    /// It has no parameters, because those of the command are the application's. Npgsql loses their names if others are added and removed.
+    /// </remarks>
+    public virtual string? LockOrFail(string scope, FencingToken token) => null;
 
     /// <summary><see cref="Lock"/>, for a transaction that ends with <see cref="CommitIfIntact"/>.</summary>
     public virtual string LockOwned => Lock;

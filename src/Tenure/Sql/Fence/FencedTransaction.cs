@@ -34,6 +34,9 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
     protected bool HasTick => tick is not null;
 
+    /// <summary>A statement of the work that travels with the end of its tick.</summary>
+    protected virtual string? BeforeTickEnds => null;
+
     protected IsolationLevel Level => level;
 
     /// <summary>Returns the transaction whose work is using the connection, if there is one.</summary>
@@ -107,7 +110,8 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
     protected virtual Task CommitAsync(DbTransaction transaction) => Row.RequireIntactAsync(Method, async () =>
     {
-        await (_claim?.CompleteAsync(transaction, Row.Table.CommitAfterEffect) ?? Row.ExecuteAsync(Row.Table.CommitIfIntact, transaction));
+        await (_claim?.CompleteAsync(transaction, BeforeTickEnds, Row.Table.CommitAfterEffect)
+            ?? Row.ExecuteAsync(Row.Table.CommitIfIntact, transaction));
         if (Row.Table.CommitIfIntact is null) await transaction.CommitAsync();
         _isMarked = !Row.Table.CommitUnmarks;
         if (!_isMarked) Row.Table.OnUnmarked(connection, token);

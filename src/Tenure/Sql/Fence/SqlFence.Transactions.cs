@@ -124,8 +124,11 @@ public sealed partial class SqlFence
         }
         catch (Exception exception) when (row.Connection.State == ConnectionState.Open && IsLasting(exception))
         {
-            string advice = exception is DbException ? "" : " A context joins the connection's open transaction with UseTransaction.";
-            FailedWrites.Report(token, $"The token could not be checked in {row.Table.Name}: {exception.Message}{advice}");
+            string cause = exception is DbException
+                ? exception.Message
+                : $"{exception.Message.TrimEnd('.')}. Await each command of a connection before the next. A context joins the "
+                    + "connection's open transaction with UseTransaction.";
+            FailedWrites.Report(token, $"The token could not be checked in {row.Table.Name}: {cause}");
             throw;
         }
 

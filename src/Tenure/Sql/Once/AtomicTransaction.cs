@@ -24,11 +24,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     private (object Command, TaskCompletionSource Ended)? _running;
     private string? _restoreSession;
 
-    /// <summary>The savepoint to release before the next command. A commit that follows a write needs no such statement.</summary>
-    private string? _released;
-
-    /// <summary>After any other command, the transaction may be read-only until its savepoint is released.</summary>
-    private bool _wasWriteLast;
+    /// <summary>Releases a savepoint before the next command, or with the end of the tick. Until then, it may be read-only.</summary>
+    private string? _release;
 
     private object? _lastUser;
     private DbDataReader? _lastReader;
@@ -57,6 +54,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     public bool HasCommitted { get; private set; }
 
     protected override bool WillClose => true;
+
+    protected override string? BeforeTickEnds => _release;
 
     public OutsideCommands Outside => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
 
@@ -148,7 +147,6 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         // A procedure may commit, and an error outside the run's flow goes unnoticed.
         bool isProcedure = command.CommandType != CommandType.Text || code.Contains("CALL", StringComparison.OrdinalIgnoreCase);
         if (isProcedure || RunContext.Current != scope.Context) _mayBeAborted = true;
-        _wasWriteLast = writes;
         if (!writes) return;
         Savepoints.OnWrite(user);
         // An outbox holds a transaction, and catches the errors of its handlers. Other writes are spared the round trips.
@@ -192,7 +190,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         ? RunOrRefuseAsync(() => Transaction.SaveAsync(savepoint))
         : RunOrRefuseAsync($"SAVEPOINT {savepoint}");
 
-    public void Release(string savepoint) => _released = savepoint;
+    public void Release(string savepoint) => _release = $"RELEASE SAVEPOINT {savepoint}";
 
     public Task RollBackAsync(string savepoint) => RunOrRefuseAsync($"ROLLBACK TO SAVEPOINT {savepoint}");
 
@@ -327,8 +325,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             while (BeforeNextCommand.TryDequeue(out Func<Task>? free)) await free();
             if (_lastReader is { IsClosed: false }) throw Refuse(Overlap);
             if (_hasCommandSavepoint) await EndCommandSavepointAsync();
-            if (Interlocked.Exchange(ref _released, null) is { } released && !(command == this && _wasWriteLast))
-                await RunOrRefuseAsync($"RELEASE SAVEPOINT {released}");
+            if (!(command == this && HasTick) && Interlocked.Exchange(ref _release, null) is { } release) await RunOrRefuseAsync(release);
             // After a deadlock, MySQL would commit each further statement.
             if (!checksFirst || !_mayBeAborted) return;
             _mayBeAborted = false;

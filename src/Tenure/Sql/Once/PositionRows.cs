@@ -119,10 +119,10 @@ internal sealed class PositionRows(FenceRow fence)
     public string PutScript(string kind, long number) => _tables.Put([($"'{kind}'", number.ToString(CultureInfo.InvariantCulture))])
         .Replace("@scope", $"'{Uri.EscapeDataString(fence.Scope)}'", StringComparison.Ordinal).ReplaceLineEndings(" ");
 
-    /// <summary>Replaces a row's sign of a partial effect, and runs a last statement. It is not cancelled, because it may commit.</summary>
-    public async Task EndEffectAsync(DbTransaction transaction, string kind, long seen, long next, string? last)
+    /// <summary>Replaces a row's sign of a partial effect, between two statements. It is not cancelled, because it may commit.</summary>
+    public async Task EndEffectAsync(DbTransaction transaction, string kind, long seen, long next, string? first, string? last)
     {
-        string?[] statements = [_tables.EndEffect(_session), _tables.ReplaceAfterWork, last];
+        string?[] statements = [first, _tables.EndEffect(_session), _tables.ReplaceAfterWork, last];
         await using DbCommand command = Command(
             string.Join(";\n", statements.OfType<string>()),
             transaction,

@@ -135,11 +135,11 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     public void ThrowIfCannotCommit() => attempt?.ThrowIfCannotCommit();
 
     /// <summary>Records that the transaction has the tick's whole effect. Fails if the transaction has ended.</summary>
-    public async Task CompleteAsync(DbTransaction transaction, string? last)
+    public async Task CompleteAsync(DbTransaction transaction, string? first, string? last)
     {
         // SqlClient would run the statements without a transaction that is over.
         if (transaction.Connection is null) throw new InvalidOperationException("The transaction has already ended.");
-        await _positions.EndEffectAsync(transaction, _completion.Kind, _completion.Partial, _completion.Whole, last);
+        await _positions.EndEffectAsync(transaction, _completion.Kind, _completion.Partial, _completion.Whole, first, last);
         IsCompleted = true;
     }
 

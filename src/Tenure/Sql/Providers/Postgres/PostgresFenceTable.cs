@@ -59,9 +59,11 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
         + $"FROM {name} WHERE scope=@scope FOR SHARE";
 
     /// <remarks>Plain SQL has no statement that raises an error, but a cast does.</remarks>
-    public override string LockOrFail => field ??= (
-        $"SELECT CAST(coalesce(max(CASE WHEN token=@token AND number=@number AND format={FenceRow.CurrentFormat} THEN '1' END),"
-        + $"'{CheckFailed}') AS integer)FROM({Lock})AS fence").Replace("@", OwnParameter, StringComparison.Ordinal);
+    public override string LockOrFail(string scope, FencingToken token) =>
+        ($"SELECT CAST(coalesce(max(CASE WHEN token=@token AND number={token.Number} AND format={FenceRow.CurrentFormat} THEN '1' END),"
+            + $"'{CheckFailed}') AS integer)FROM({Lock})AS fence")
+        .Replace("@token", Provider.Literal(token.ToString()), StringComparison.Ordinal)
+        .Replace("@scope", Provider.Literal(scope), StringComparison.Ordinal);
 
     /// <remarks>Only a transaction that can commit can set a savepoint. Both statements share one round trip.</remarks>
     public override string CommitIfIntact => "SAVEPOINT tenure;COMMIT";
