@@ -237,6 +237,34 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
         }
     }
 
+    [SkippableFact]
+    public async Task A_synchronous_write_of_an_atomic_job_needs_neither_a_second_thread_nor_the_callers_context()
+    {
+        await using AtomicHost host = await CreateHostAsync(isAtomic: true);
+        int thread = 0;
+        CountingContext context = new();
+
+        await host.RunAsync(job =>
+        {
+            thread = Environment.CurrentManagedThreadId;
+            SynchronizationContext.SetSynchronizationContext(context);
+            job.Connection.Open();
+            using DbCommand command = job.Connection.CreateCommand();
+            command.CommandText = "INSERT INTO orders (text) VALUES (@thread ->> 'Id')";
+            command.Parameters.Add(new NpgsqlParameter("thread", NpgsqlDbType.Json) { Value = new SerializingThread() });
+            command.ExecuteNonQuery();
+
+            // The rollback has to wait for the server.
+            job.Connection.BeginTransaction().Rollback();
+            SynchronizationContext.Current.ShouldBe(context);
+            SynchronizationContext.SetSynchronizationContext(null);
+            return Task.CompletedTask;
+        });
+
+        context.Posts.ShouldBe(0);
+        (await database.ReadAsync()).ShouldBe(["seed", $"{thread}"]);
+    }
+
     [SkippableTheory]
     [InlineData("INSERT INTO orders (text) VALUES (NULL)", "23502")]
     [InlineData("INSERT INTO nowhere VALUES (1)", "42P01")]
@@ -282,6 +310,24 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
         using IDisposable outside = Leadership.Suppress();
         await using DbConnection other = database.Connect();
         (await other.ExecuteAsync($"UPDATE tenure_fence SET {values} WHERE scope = @Name", new { host.Name })).ShouldBe(1);
+    }
+
+    private sealed class SerializingThread
+    {
+#pragma warning disable CA1822 // The serializer reads only an instance's properties.
+        public int Id => Environment.CurrentManagedThreadId;
+#pragma warning restore CA1822
+    }
+
+    private sealed class CountingContext : SynchronizationContext
+    {
+        public int Posts { get; private set; }
+
+        public override void Post(SendOrPostCallback d, object? state)
+        {
+            Posts++;
+            base.Post(d, state);
+        }
     }
 
     /// <summary>Tenure refuses a connection that it cannot copy.</summary>
