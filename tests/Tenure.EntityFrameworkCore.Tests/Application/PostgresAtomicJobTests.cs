@@ -144,6 +144,24 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         (await Database.ReadAsync()).ShouldBe(["seed", "completed"]);
     }
 
+    [SkippableFact]
+    public async Task An_enlisted_connection_runs_commands_after_its_TransactionScope_is_complete()
+    {
+        await using AtomicHost host = new(Database) { IsAtomic = false };
+
+        await host.RunAsync(async job =>
+        {
+            using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+            await job.Connection.OpenAsync();
+            await job.Connection.ExecuteAsync(Insert, new { text = "before" });
+            scope.Complete();
+            job.Connection.Execute(Insert, new { text = "after" });
+            (await job.Connection.ExecuteScalarAsync<int>("SELECT count(*) FROM orders")).ShouldBe(3);
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "before", "after"]);
+    }
+
     [SkippableTheory]
     [InlineData("Dapper")]
     [InlineData("positional")]

@@ -50,11 +50,11 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
 
     public override Task<int> ExecuteNonQueryAsync(CancellationToken cancellationToken) => RunAsync(
         _ => _batch?.ExecuteNonQueryAsync(cancellationToken) ?? _driver.ExecuteNonQueryAsync(cancellationToken),
-        CommandBehavior.Default, IsInScope(), cancellationToken);
+        CommandBehavior.Default, SessionFence.IsInScope, cancellationToken);
 
     public override Task<object?> ExecuteScalarAsync(CancellationToken cancellationToken) => RunAsync(
         _ => _batch?.ExecuteScalarAsync(cancellationToken) ?? _driver.ExecuteScalarAsync(cancellationToken),
-        CommandBehavior.Default, IsInScope(), cancellationToken);
+        CommandBehavior.Default, SessionFence.IsInScope, cancellationToken);
 
     protected override DbDataReader ExecuteDbDataReader(CommandBehavior behavior) =>
         Run(each => _batch?.ExecuteReader(each) ?? _driver.ExecuteReader(each), behavior);
@@ -62,7 +62,7 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
     protected override Task<DbDataReader> ExecuteDbDataReaderAsync(CommandBehavior behavior, CancellationToken cancellationToken) =>
         RunAsync(
             each => _batch?.ExecuteReaderAsync(each, cancellationToken) ?? _driver.ExecuteReaderAsync(each, cancellationToken),
-            behavior, IsInScope(), cancellationToken);
+            behavior, SessionFence.IsInScope, cancellationToken);
 
     protected override DbParameter CreateDbParameter() => _driver.CreateParameter();
 
@@ -71,9 +71,6 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
         if (disposing) _driver.Dispose();
         base.Dispose(disposing);
     }
-
-    /// <summary>Whether the caller is in a <c>TransactionScope</c>. A scope may belong to the application's thread alone.</summary>
-    private static bool IsInScope() => System.Transactions.Transaction.Current is not null;
 
     /// <summary>A parameter can be in only one collection.</summary>
     private static void Move(DbParameterCollection from, DbParameterCollection to)
@@ -106,7 +103,8 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
 
     private T Run<T>(Func<CommandBehavior, T> execute, CommandBehavior behavior)
     {
-        bool isInScope = IsInScope();
+        // A TransactionScope may belong to the application's thread alone.
+        bool isInScope = SessionFence.IsInScope;
         return Synchronously.Run(() => RunAsync(each => Task.FromResult(execute(each)), behavior, isInScope, CancellationToken.None));
     }
 
