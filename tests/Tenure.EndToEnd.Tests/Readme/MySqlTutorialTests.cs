@@ -13,7 +13,7 @@ public sealed class TutorialOnMariaDbTests() : MySqlTutorialTests(MySqlServer.St
 
 /// <summary>
 /// Moves the tutorial to a server with its default settings, with the user and the code of the manual's page on MySQL. Only the
-/// address and the server's version differ from the page.
+/// address, the server's version and the timeout of a connection differ from the page.
 /// </summary>
 public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, string version) : IAsyncLifetime
 {
@@ -76,7 +76,9 @@ public abstract class MySqlTutorialTests(Func<Task<MySqlServer>> startServer, st
         (await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "docs/backends/sql.md"))).ShouldContain(Removal);
         await user.TypeAsync("Shop", $"{Removal}\n{Page.Blocks("sh", section)[0]}");
         IReadOnlyList<string> code = Page.Blocks("csharp", section);
-        await SwitchDatabaseAsync(user, code[0].Replace("localhost", $"127.0.0.1;Port={server.Port}").Replace("8.4.2-mysql", version));
+        // A pause that outlasts this timeout breaks the sessions that Oracle's driver is opening, also without Tenure.
+        string address = $"127.0.0.1;Port={server.Port};Connection Timeout=600";
+        await SwitchDatabaseAsync(user, code[0].Replace("localhost", address).Replace("8.4.2-mysql", version));
         string job = user["Shop/NightlyReport.cs"];
         // The first section goes on with a registration and a job, for which the tutorial has its own.
         if (code is [_, var record]) await File.WriteAllLinesAsync(job, [.. (await File.ReadAllLinesAsync(job))[..^1], record]);
