@@ -37,6 +37,18 @@ public sealed class LocalHandoverTests : IDisposable
     }
 
     [Fact]
+    public async Task A_former_leader_does_not_wait_for_a_successor_that_has_come_and_gone()
+    {
+        using LeaderElection election = LeaderElection.CreateLocal(
+            Election, new LocalOptions { Directory = _temp["elections"] }, new() { LeaseDuration = TimeSpan.FromHours(1) });
+        Leadership former = await election.CampaignAsync();
+        await former.DisposeAsync();
+        await (await election.CampaignAsync()).DisposeAsync();
+
+        await Should.NotThrowAsync(Succession.WaitForSuccessorAsync(election, former.Token.Number, default).WaitAsync(Eventually.Deadline));
+    }
+
+    [Fact]
     public async Task A_leadership_that_passes_on_between_two_reads_of_the_former_leader_is_seen()
     {
         using LocalElectionBackend backend = Backend("a", TimeProvider.System);

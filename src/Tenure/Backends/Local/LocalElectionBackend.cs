@@ -7,8 +7,14 @@ internal sealed class LocalElectionBackend(ElectionContext context, ElectionFold
 {
     private bool _isClosed;
 
-    BackendCapabilities IElectionBackend.Capabilities =>
-        new() { DetectsCrashes = true, LeaseEndsWithProcess = true, DeposeAsync = DeposeAsync, WarmUpAsync = WarmUpAsync };
+    BackendCapabilities IElectionBackend.Capabilities => new()
+    {
+        DetectsCrashes = true,
+        LeaseEndsWithProcess = true,
+        DeposeAsync = DeposeAsync,
+        WarmUpAsync = WarmUpAsync,
+        ReadLastTokenAsync = cancellationToken => folder.RunAsync(context.Runtime, ReadLastToken, cancellationToken),
+    };
 
     public IElectionSession OpenSession() => new LocalElectionSession(context, folder, clock, ThrowIfClosed);
 
@@ -46,6 +52,12 @@ internal sealed class LocalElectionBackend(ElectionContext context, ElectionFold
         using WarmUpFolder stage = new();
         await WarmUp.RunAsync(candidate => new LocalElectionBackend(
             candidate, new ElectionFolder(stage.FullName, folder.Election, DurableFiles.Instance, onlyThisMachine: true), clock));
+    }
+
+    private long ReadLastToken()
+    {
+        folder.ThrowIfElsewhere();
+        return folder.Highest();
     }
 
     private void ThrowIfClosed()
