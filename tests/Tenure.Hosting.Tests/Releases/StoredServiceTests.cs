@@ -46,10 +46,8 @@ public sealed class StoredServiceTests
             await CheckLostTicksAsync(replica, database, page["reminders"].Deserialize<DateTimeOffset[]>()!);
         }
 
-        // The page has the runs with their output, and the skipped ticks. On a busy machine, its first read of them can time out.
-        JsonNode shown = await Eventually.HasAsync("the page has read the history", async _ =>
-            await replica.JobAsync() is var job && !$"{job["job"]!["note"]}".Contains("unreadable", StringComparison.Ordinal) ? job : null);
-        Values(page["job"]!.DeepClone()).Except(Values(shown)).ShouldBeEmpty();
+        // The page has the runs with their output, and the skipped ticks.
+        Values(page["job"]!.DeepClone()).Except(Values(await replica.JobAsync())).ShouldBeEmpty();
 
         DateTimeOffset failed = (DateTimeOffset)page["job"]!["job"]!["failedTicks"]![0]!;
         await replica.RunAgainAsync((await database.InvoicesAsync())[0].Tick);
