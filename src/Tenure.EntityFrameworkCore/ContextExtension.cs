@@ -88,6 +88,7 @@ internal sealed class ContextExtension(ImmutableDictionary<Type, Type> replaced,
         OracleConnectionService.AddTo(services);
         StreamingCommand.AddTo(services);
         JoiningFacade.AddTo(services);
+        NestedTransactions.AddTo(services);
     }
 
     public void Validate(IDbContextOptions options)

@@ -54,6 +54,7 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
         services.TryAddKeyedSingleton<IServiceBinding>(
             builder.Name, (host, _) => new ContextBinding(builder.Name, host.GetRequiredService<FencedContexts>()));
         EntityFrameworkInternals.TrackPool<TContext>(services);
+        FrameworkServices.AddTo(services);
     }
 
     internal static IFence CreateFence<TContext>(IServiceProvider host, SqlFence fence, SqlFenceOptions? options)

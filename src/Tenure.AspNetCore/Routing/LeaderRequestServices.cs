@@ -7,10 +7,10 @@ internal sealed class LeaderRequestServices(WorkServices services, IServiceProvi
 {
     public static IServiceProvider Wrap(IServiceProvider request, Leadership leadership)
     {
-        string scope = leadership.Token.Registration;
-        WorkServices? services = GroupScope.GroupsOf(scope).Append(scope).Select(name => HostedElection.Find(request, name)?.WorkServices)
-            .FirstOrDefault(found => found is not null);
-        return services is { IsDefaultContainer: true } ? new LeaderRequestServices(services, request) : request;
+        // Without them, the request would get connections that are not fenced.
+        WorkServices services = WorkServices.Of(leadership.Token)
+            ?? throw new InvalidOperationException($"The leadership {leadership.Token} has no services, so it cannot serve a request.");
+        return services.IsDefaultContainer ? new LeaderRequestServices(services, request) : request;
     }
 
     public object? GetService(Type serviceType) => GetKeyedService(serviceType, serviceKey: null);

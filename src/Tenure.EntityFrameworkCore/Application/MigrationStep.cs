@@ -96,7 +96,7 @@ internal sealed class MigrationStep(HostedApplication application, string name, 
         string tables = string.Join(' ', context.Model.GetEntityTypes().Select(entity => entity.GetSchemaQualifiedTableName()));
         object declared = (context.GetType(), context.Model.GetDefaultSchema(), tables, context.Database.GetConnectionString());
         bool mayBeRedirected = ConnectionFence.HasSessionSetup(context)
-            || ContextFences.IsIntercepted<IDbConnectionInterceptor>(context, nameof(IDbConnectionInterceptor.ConnectionOpening));
+            || ContextFences.Intercepting<IDbConnectionInterceptor>(context, nameof(IDbConnectionInterceptor.ConnectionOpening)).Any();
         if (!mayBeRedirected) return declared;
         if (Providers.Find(context)?.SessionIdentity is not { } query || !await NamedContexts.CanOpenAsync(context, lost))
             return (declared, tenant);

@@ -1,4 +1,3 @@
-using System.Data;
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -22,22 +21,28 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         DbContext owner, WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost)
     {
         IEffect run = scope.Context.Effect!;
-        DbContextId lease = owner.ContextId;
+        NearbyContexts.Of(run).Keep(owner);
         if (Providers.IsInMemory(owner.Database))
         {
-            await RunAndSaveAsync();
-            return;
+            await work();
+            lost.ThrowIfCancellationRequested();
+            // A test must fail as the run would in production.
+            if (run.FindUnsaved!() is not { } context) return;
+            throw new InvalidOperationException(
+                $"An atomic job or a seed cannot leave changes unsaved in a {context}: {AtomicTransaction.SaveOrDiscard}");
         }
 
         Participants all = run.Features.Get<Participants>();
-        all.PreparesSessions = ConnectionFence.HasSessionSetup(owner);
+        all.Setup = ConnectionFence.SessionSetupOf(owner);
         IRelationalConnection holder = owner.GetService<IRelationalConnection>();
         // The context's interceptors may choose the database, and the schema of the fence.
         bool wasClosed = await OpenAsync(owner, holder, lost);
         DbConnection connection = (holder.DbConnection as WorkConnection)?.Driver ?? holder.DbConnection;
+        AtomicTransaction atomic;
         try
         {
-            await new AtomicTransaction(scope, connection, tick).RunAsync(LendAndRunAsync, step is null ? null : step.RunAsync, lost);
+            atomic = new(scope, connection, tick);
+            await atomic.RunAsync(LendAndRunAsync, wasOpen: !wasClosed, step is null ? null : step.RunAsync, lost);
         }
         finally
         {
@@ -53,11 +58,13 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             // A filter may have used contexts before.
             foreach (DbContext context in NearbyContexts.Of(run).All.Append(owner).Where(EntityFrameworkInternals.MayHaveConnection))
                 JoinUnlessDisposed(context);
-            if (all.PreparesSessions && Providers.Find(owner)!.HasUsers) await holder.CloseAsync();
+            // SQLite's settings cannot change in a transaction, so there the interceptors do not run again.
+            if (wasClosed && (all.Setup is "" || atomic.Provider.HasUsers)) await holder.CloseAsync();
+            if (wasClosed && all.Setup is not "" && atomic.Provider.HasUsers) await RepeatSetupAsync();
             AtomicRun strategy = new(owner);
             try
             {
-                await strategy.ExecuteAsync(RunAndSaveAsync);
+                await strategy.ExecuteAsync(RunUnlessLostAsync);
             }
             finally
             {
@@ -65,25 +72,20 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             }
         }
 
-        // A tick that commits without its changes would never run again.
-        async Task RunAndSaveAsync()
+        // The first opening preceded the run, whose session has not seen those statements.
+        async Task RepeatSetupAsync()
+        {
+            atomic.Session.IsPreparing = true;
+            await holder.OpenAsync(lost);
+            atomic.Session.IsPreparing = false;
+            await holder.CloseAsync();
+        }
+
+        async Task RunUnlessLostAsync()
         {
             await work();
-            // A save that a cancellation or a lost connection has ended is no cause for a refusal, which would end the attempts.
+            // A save that a cancellation has ended is no cause for a refusal, which would end the attempts.
             lost.ThrowIfCancellationRequested();
-            if (AtomicTransaction.Of(run) is { Connection.State: ConnectionState.Closed or ConnectionState.Broken }) return;
-            foreach (DbContext context in NearbyContexts.Of(run).All.Append(owner).Distinct().Where(NearbyContexts.HasState).ToList())
-            {
-                // If the run has disposed of its context, a pool may have handed that on.
-                if (context == owner ? context.ContextId != lease : scope.GetService(context.GetType()) != context) continue;
-                if (Participant.Of(context)?.Connection.HasRolledBack == true && context.ChangeTracker.HasChanges())
-                {
-                    throw AtomicTransaction.Of(run)!.Refuse($"leave changes unsaved in a {context.GetType().DisplayName()} "
-                        + "after a rollback or a failed save, which need ChangeTracker.Clear()");
-                }
-
-                await context.SaveChangesAsync(lost);
-            }
         }
     }
 

@@ -12,8 +12,8 @@ internal sealed class Participants
 {
     public ConcurrentDictionary<Participant, bool> Present { get; } = [];
 
-    /// <summary>Whether an interceptor of the run's own context prepares each session.</summary>
-    public bool PreparesSessions { get; set; }
+    /// <summary>The <see cref="ConnectionFence.SessionSetupOf"/> of the run's own context.</summary>
+    public string Setup { get; set; } = "";
 
     /// <summary>The run's connection, if the context that owned it has ended before the run.</summary>
     public DbConnection? Orphan { get; set; }
@@ -35,23 +35,26 @@ internal sealed class Participant(IRelationalConnection holder, ContextState sta
     /// <param name="created">Its own connection, while EF Core creates that.</param>
     public static Participant? Join(ContextFences? fences, DbContext? context, DbConnection? created = null)
     {
-        if (fences?.Find(context) is not { } leader) return Of(context);
+        if (fences?.Find(context, ignoresSuppression: true) is not { } leader) return Of(context);
         IRelationalConnection holder = context!.GetService<IRelationalConnection>();
         DbConnection own = created ?? holder.DbConnection;
         if (leader.State.Participant is { } atCreation) return atCreation;
-        if (AtomicTransaction.Of(leader.Effect) is not { IsOpen: true } atomic)
+        AtomicTransaction? atomic = AtomicTransaction.Of(leader.Effect);
+        // What the run has got before Leadership.Suppress() stays in it.
+        if (atomic is not { IsOpen: true } || (RunFlow.IsSuppressed && leader.State.Origin.Run != atomic.Run))
         {
-            if (own is WorkConnection given) EntityFrameworkInternals.ReplaceConnection(holder, given.Driver);
+            if (own is WorkConnection { Atomic: null } given) EntityFrameworkInternals.ReplaceConnection(holder, given.Driver);
             return null;
         }
 
         if (holder.CurrentTransaction is not null) throw atomic.Refuse("use a context that has an earlier transaction");
         Participants all = leader.Effect!.Features.Get<Participants>();
         WorkConnection wrapper = own as WorkConnection ?? atomic.Wrap(own);
-        // SQLite has no tenants in its sessions, and its settings cannot change in a transaction.
-        if (!atomic.Provider.HasUsers) wrapper.AppearsOpen = true;
-        else if (ConnectionFence.HasSessionSetup(context!) != all.PreparesSessions && wrapper.Atomic is not null)
-            throw atomic.Refuse("use contexts of which only some have an interceptor that prepares their session");
+        string setup = ConnectionFence.SessionSetupOf(context!);
+        if (setup != "" && setup != all.Setup && wrapper.Atomic is not null)
+            throw atomic.Refuse($"use a {context!.GetType().DisplayName()} whose session {setup} prepares, unlike that of its own context");
+        // SQLite's settings cannot change in a transaction, and the run's own context has made the same.
+        if (setup != "" && !atomic.Provider.HasUsers && wrapper.Atomic is not null) wrapper.AppearsOpen = true;
         Participant participant = leader.State.Participant = new(holder, leader.State, all, wrapper);
         context!.GetInfrastructure().GetRequiredService<ContextCleanup>().State = leader.State;
         all.Present[participant] = true;

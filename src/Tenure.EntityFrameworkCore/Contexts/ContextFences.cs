@@ -26,12 +26,13 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
     public static ContextFences? Of(DbContext context) => InterceptorsOf(context).OfType<CommandFence>().FirstOrDefault()?.Fences;
 
     /// <summary>Returns null if the context is neither resolved nor used in the work of an election that fences it.</summary>
-    public LeaderContext? Find(DbContext? context)
+    public LeaderContext? Find(DbContext? context, bool ignoresSuppression = false)
     {
         if (context is null) return null;
         ContextState? state = ContextState.Find(context);
         if (state is { IsUnfenced: true } or { Participant: not null }) return null;
-        RunContext? run = (state?.Origin ?? default).Find(Fences);
+        RunOrigin origin = state?.Origin ?? default;
+        RunContext? run = ignoresSuppression && state is not null ? origin.FindUnsuppressed(Fences) : origin.Find(Fences);
         if (run is null || Providers.IsInMemory(context.Database)) return null;
 
         state ??= ContextState.Create(context, context.ContextId);
@@ -56,11 +57,11 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
     public static IEnumerable<IInterceptor> InterceptorsOf(DbContext context) =>
         context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
 
-    /// <summary>Whether an interceptor of the application handles this event, or its asynchronous form.</summary>
-    public static bool IsIntercepted<TInterceptor>(DbContext context, string method)
+    /// <summary>Returns the classes of the application's interceptors that handle this event, or its asynchronous form.</summary>
+    public static IEnumerable<Type> Intercepting<TInterceptor>(DbContext context, string method)
     {
         return InterceptorsOf(context).Where(interceptor => interceptor is TInterceptor).Select(interceptor => interceptor.GetType())
-            .Any(type => type.Assembly != typeof(ContextFences).Assembly && (Handles(type, method) || Handles(type, $"{method}Async")));
+            .Where(type => type.Assembly != typeof(ContextFences).Assembly && (Handles(type, method) || Handles(type, $"{method}Async")));
 
         static bool Handles(Type type, string name) =>
             type.GetMember(name) is not [var only] || only.DeclaringType!.Assembly != typeof(TInterceptor).Assembly;

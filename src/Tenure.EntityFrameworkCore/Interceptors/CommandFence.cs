@@ -1,6 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -93,6 +94,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     private static bool NeedsCheck(LeaderContext leader, DbCommand command, CommandEventData eventData)
     {
         leader.State.MayHaveChangedSchema |= Writes.MayChangeSchema(command, eventData);
+        if (Writes.IsRaw(eventData)) FencedConnection.OnCommand(command);
         // With MARS, SqlClient refuses a nested query that does not name the transaction of the outer one.
         if (leader.State.LastReader?.OpenTransaction is { } outer) command.Transaction ??= outer;
         if (!Writes.MayWrite(command, eventData)) return false;
@@ -115,7 +117,12 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         LeaderContext leader, DbCommand command, CommandEventData eventData, bool isEnlisted, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        if (eventData.Context!.Database.CurrentTransaction is { } transaction)
+        IDbContextTransaction? transaction = eventData.Context!.Database.CurrentTransaction;
+        DbConnection connection = command.Connection!;
+        bool mayLackFence = !leader.Fence.HasRaised(connection, leader.Token) && !Writes.SaysWrite(command, eventData);
+        if (mayLackFence && await leader.Fence.NeedsNoFenceAsync(
+            command, leader.Token, isInTransaction: isEnlisted || transaction is not null, cancellationToken)) return;
+        if (transaction is not null)
         {
             await leader.CheckAsync(transaction, cancellationToken);
             return;
@@ -129,15 +136,12 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
             return;
         }
 
-        if (TransactionStatements.LeavesOpen(Writes.CodeOf(command, eventData)))
-            throw leader.CannotRun("a BEGIN without its end, because each fenced command commits by itself. Use Database.BeginTransaction");
-        if (TransactionStatements.TurnsOffForeignKeys(Writes.CodeOf(command, eventData)))
-            throw leader.CannotRun("PRAGMA foreign_keys in a fenced transaction. Open the connection, and send it as a command of its own");
-        DbConnection connection = command.Connection!;
-        IsolationLevel level = SessionStatements.LevelOf(Writes.RawText(command, eventData));
+        string code = Writes.CodeOf(command, eventData);
+        if (TransactionStatements.FindUnfit(code) is { } unfit) throw leader.CannotRun(unfit);
+        IsolationLevel level = CommandTransaction.LevelOf(connection, code);
         DbTransaction own = await leader.BeginAsync(connection, level, TransactionKind.Implicit, cancellationToken);
         leader.State.CommandTransaction = new(own, connection) { MayEndItself = Writes.MayEndTransaction(command, eventData) };
-        command.Transaction = own;
+        await leader.State.CommandTransaction.AdmitAsync(command, leader.Fence.Row(connection, leader.Token).Provider, code);
     }
 
     private static T Commit<T>(CommandEventData eventData, T result)

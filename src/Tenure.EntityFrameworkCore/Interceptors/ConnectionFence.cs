@@ -90,8 +90,11 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         ContextState.Find(eventData.Context)?.MarkedBy?.FindUnmark(connection, willClose: true);
 
     /// <summary>Whether an interceptor of the application prepares each session, and so may choose a tenant's schema.</summary>
-    public static bool HasSessionSetup(DbContext context) =>
-        ContextFences.IsIntercepted<IDbConnectionInterceptor>(context, nameof(ConnectionOpened));
+    public static bool HasSessionSetup(DbContext context) => SessionSetupOf(context) != "";
+
+    /// <summary>Names those interceptors.</summary>
+    public static string SessionSetupOf(DbContext context) => string.Join(
+        " and ", ContextFences.Intercepting<IDbConnectionInterceptor>(context, nameof(ConnectionOpened)).Select(type => type.DisplayName()));
 
     /// <summary>Returns what must follow an opening by EF Core; null if there is nothing to do.</summary>
     private Func<Task>? FindPreparation(DbConnection connection, DbContext? context, CancellationToken cancellationToken)

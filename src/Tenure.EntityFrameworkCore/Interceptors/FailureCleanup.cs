@@ -8,13 +8,21 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>Ends what the fence has begun for a write that has failed or was cancelled.</summary>
 internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterceptor
 {
-    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData) => Fail(eventData)?.Dispose();
+    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData)
+    {
+        using CommandTransaction? own = Fail(eventData);
+        if (own is not null) ThrowIfDueToTransaction(command, eventData);
+    }
 
     public override void CommandCanceled(DbCommand command, CommandEndEventData eventData) => Fail(eventData)?.Dispose();
 
-    public override Task CommandFailedAsync(
-        DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default) =>
-        CommandCanceledAsync(command, eventData, cancellationToken);
+    public override async Task CommandFailedAsync(
+        DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        await using CommandTransaction? own = Fail(eventData);
+        if (own is not null) ThrowIfDueToTransaction(command, eventData);
+    }
 
     public override Task CommandCanceledAsync(
         DbCommand command, CommandEndEventData eventData, CancellationToken cancellationToken = default) =>
@@ -52,6 +60,12 @@ internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterce
         context.Database.CloseConnection();
     }
 
+    private static void ThrowIfDueToTransaction(DbCommand command, CommandErrorEventData eventData)
+    {
+        if (eventData.Exception is DbException error && Providers.Find(eventData.Context!)?.FailsInTransaction(error) == true)
+            throw CommandTransaction.Refuse(Writes.CodeOf(command, eventData.Context!), error);
+    }
+
     /// <summary>Returns the command's own transaction. The failure may have ended any other, so later writes check it again.</summary>
     private static CommandTransaction? Fail(CommandEventData eventData)
     {
@@ -63,8 +77,8 @@ internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterce
     }
 
     /// <summary>
-    /// Reports a command's error if a guard or the fence's transaction has caused it. The application still gets the driver's exception,
-    /// so the fix is in the log and in the health check.
+    /// Reports a command's error if a guard or the fence's transaction has caused it. The application may catch it, so the fix is
+    /// in the log and in the health check.
     /// </summary>
     private static void ReportIfDueToFence(LeaderContext leader, CommandEventData eventData, DbException error)
     {

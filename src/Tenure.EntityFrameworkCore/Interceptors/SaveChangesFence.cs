@@ -15,9 +15,9 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
         if (eventData.Context is not { } context) return result;
         if (fences.HasAtomicRuns && Participant.Join(fences, context) is { Connection: var connection })
         {
-            if (connection.Atomic is { } atomic && WolverineOutbox.HasMessages(connection.Run)) throw atomic.RefuseOutbox();
+            if (connection.Atomic is { } atomic && WolverineOutbox.HasMessages(atomic.Run)) throw atomic.RefuseOutbox();
             // With a savepoint of its own, a failed save does not abort the run's transaction.
-            context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
+            UseTransaction(context);
             return result;
         }
 
@@ -31,7 +31,7 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
         Leftovers.Report(context, state);
         if (leader is null) return result;
         // A pool restores this setting and the event for the context's next user.
-        context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
+        UseTransaction(context);
         // Only the event comes after the rollback of a concurrency conflict.
         context.SaveChangesFailed -= OnFailed;
         context.SaveChangesFailed += OnFailed;
@@ -42,11 +42,17 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
         DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default) =>
         new(SavingChanges(eventData, result));
 
+    /// <summary>If the application wants none, each command is fenced by itself.</summary>
+    private static void UseTransaction(DbContext context)
+    {
+        if (context.Database.AutoTransactionBehavior == AutoTransactionBehavior.WhenNeeded)
+            context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
+    }
+
     private static void OnFailed(object? context, SaveChangesFailedEventArgs failure)
     {
         FailureCleanup.AfterRollback((DbContext?)context);
         // No interceptor of commands sees the error of a batch's later statement.
-        if (failure.Exception.InnerException is DbException error && Leadership.Current is { } leadership)
-            GuardRefusals.Report(leadership.Token, error);
+        if (failure.Exception.InnerException is DbException error && RunContext.Current is { } run) GuardRefusals.Report(run.Token, error);
     }
 }

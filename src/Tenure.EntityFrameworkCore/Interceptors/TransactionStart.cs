@@ -49,6 +49,9 @@ internal sealed class TransactionStart(ContextFences fences) : DbTransactionInte
         if (kind == TransactionKind.Implicit) leader.Effect?.OnWriteBeside(context.GetType().DisplayName());
 
         ContextTransaction? owned = leader.State.StartingTransaction;
+        // Each write in a transaction that began without the fence is checked.
+        bool mayOnlyRead = owned is null && kind == TransactionKind.Explicit;
+        if (mayOnlyRead && await leader.Fence.IsReplicaAsync(connection, leader.Token, cancellationToken)) return default;
         DbTransaction transaction = owned is not null
             ? await owned.OnStartingAsync(cancellationToken)
             : await leader.BeginAsync(connection, eventData.IsolationLevel, kind, cancellationToken);

@@ -17,7 +17,7 @@ internal static partial class Writes
     {
         DbContext context = eventData.Context!;
         string text = command.CommandText;
-        if (SessionStatements.ChangesNoData(Writes.RawText(command, eventData)) || InspectsDatabase(text, eventData)) return false;
+        if (SessionStatements.ChangesNoData(CodeOf(command, eventData)) || InspectsDatabase(text, eventData)) return false;
         if (eventData.CommandSource == CommandSource.FromSqlQuery) return FunctionsCanWrite(context) || !QueryText.OnlySelects(text);
         if (eventData.CommandSource != CommandSource.LinqQuery) return true;
         if (!FunctionsCanWrite(context)) return false;
@@ -32,12 +32,16 @@ internal static partial class Writes
     public static bool MayChangeSchema(DbCommand command, CommandEventData eventData) =>
         IsRaw(eventData) && ChangeOfSchema().IsMatch(command.CommandText);
 
-    /// <summary>The text of the application's own SQL; empty for EF Core's.</summary>
-    public static string RawText(DbCommand command, CommandEventData eventData) => IsRaw(eventData) ? command.CommandText : "";
+    /// <summary>Whether the command writes without the help of a function.</summary>
+    public static bool SaysWrite(DbCommand command, CommandEventData eventData) =>
+        eventData.CommandSource is CommandSource.SaveChanges || StatementText.Writes(CodeOf(command, eventData.Context!));
 
-    public static string CodeOf(DbCommand command, CommandEventData eventData) => IsRaw(eventData)
-        ? StatementText.CodeOf(command.CommandText, Providers.Find(eventData.Context!)?.HasBackslashEscapes == true)
-        : "";
+    /// <summary>The code of the application's own SQL; empty for EF Core's.</summary>
+    public static string CodeOf(DbCommand command, CommandEventData eventData) =>
+        IsRaw(eventData) ? CodeOf(command, eventData.Context!) : "";
+
+    public static string CodeOf(DbCommand command, DbContext context) =>
+        StatementText.CodeOf(command.CommandText, Providers.Find(context)?.HasBackslashEscapes == true);
 
     public static bool IsRaw(CommandEventData eventData) =>
         eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery;
@@ -49,7 +53,7 @@ internal static partial class Writes
     private static bool InspectsDatabase(string text, CommandEventData eventData) =>
         eventData.CommandSource == CommandSource.Migrations && (eventData.ExecuteMethod == DbCommandMethod.ExecuteNonQuery
             ? ConnectionTest().IsMatch(text)
-            : !StatementText.Writes(text, hasBackslashEscapes: false));
+            : !StatementText.Writes(StatementText.CodeOf(text, hasBackslashEscapes: false)));
 
     private static bool FunctionsCanWrite(DbContext context) => Providers.Find(context)?.FunctionsCanWrite ?? true;
 

@@ -47,8 +47,8 @@ internal sealed class BegunTransaction(DbContext context, Guid id, DbTransaction
     {
         if (_settings is not { } earlier) return null;
         bool isCurrent = context.Database.CurrentTransaction?.TransactionId == id || IsStarting(command.Connection!);
-        bool isSetting = isCurrent && earlier.Count < MaxSettings && SessionStatements.ChangesNoData(Writes.RawText(command, eventData));
-        IsolationLevel level = isCurrent ? SessionStatements.LevelOf(Writes.RawText(command, eventData)) : IsolationLevel.Unspecified;
+        bool isSetting = isCurrent && earlier.Count < MaxSettings && SessionStatements.ChangesNoData(Writes.CodeOf(command, eventData));
+        IsolationLevel level = isCurrent ? SessionStatements.LevelOf(Writes.CodeOf(command, eventData)) : IsolationLevel.Unspecified;
         _settings = isSetting && level == IsolationLevel.Unspecified ? [.. earlier, command.CommandText] : null;
         if (level == IsolationLevel.Unspecified || MayHaveHiddenSettings()) return null;
         return () => leader.Fence.RestartAsync(transaction, leader.Token, level, earlier);
@@ -59,5 +59,5 @@ internal sealed class BegunTransaction(DbContext context, Guid id, DbTransaction
     /// used the driver, and a restart would undo that.
     /// </summary>
     private bool MayHaveHiddenSettings() => _settingsOfInterceptors == 0
-        && ContextFences.IsIntercepted<IDbTransactionInterceptor>(context, nameof(IDbTransactionInterceptor.TransactionStarted));
+        && ContextFences.Intercepting<IDbTransactionInterceptor>(context, nameof(IDbTransactionInterceptor.TransactionStarted)).Any();
 }

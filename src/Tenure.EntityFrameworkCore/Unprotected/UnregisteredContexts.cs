@@ -56,7 +56,7 @@ internal sealed class UnregisteredContexts : IObserver<DiagnosticListener>, IObs
     {
         DbConnection connection = (DbConnection)sender;
         if (change.CurrentState != ConnectionState.Open || Caller is not { Token: var token } run) return;
-        SqlProvider? provider = SqlProviders.All.FirstOrDefault(each => each.MatchesConnection(connection.GetType().Name));
+        SqlProvider? provider = SqlProviders.Find(connection);
         if (provider is null || provider.IsExperimental || (provider.Enlists && SessionFence.IsInScope)) return;
         if (FencedConnection.Find(connection) is { IsOpeningFenced: true } or { Working: not null }) return;
         if (FencedContexts.Of(run.Services!)?.FenceAt(connection, provider, run) is not { } fence) return;

@@ -28,13 +28,16 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         // Npgsql's next transaction on the connection is the same object.
         bool hasTick = transaction?.Claim is not null && state?.Claim?.IsCurrent != false;
         bool isProtected = hasTick || state?.StartingTransaction is not null || FencedTransaction.On(command.Connection!) is not null;
-        if (isProtected && effect is not null && eventData.CommandSource is not CommandSource.LinqQuery && SaysWrite(command, eventData))
+        if (isProtected && effect is not null && eventData.CommandSource is not CommandSource.LinqQuery
+            && Writes.SaysWrite(command, eventData))
             effect.Features.Get<UncommittedWrites>().OnWrite(command.Connection!);
         if (isProtected) return null;
         string name = context.GetType().DisplayName();
         bool missesWrites = eventData.CommandSource is CommandSource.LinqQuery or CommandSource.FromSqlQuery
             && effect?.Features.Find<UncommittedWrites>()?.AreHiddenFrom(command.Connection!) == true;
         Action? onRead = missesWrites ? () => WarnOfRead(token, attempt?.Declaration ?? token.Scope, name) : null;
+        if (AtomicTransaction.Of(effect) is { IsOpen: true } open)
+            onRead = () => open.Outside.OnRead(command.Connection!, Writes.CodeOf(command, context));
         if (!Writes.MayWrite(command, eventData))
         {
             onRead?.Invoke();
@@ -42,7 +45,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         }
 
         if (AtomicTransaction.Of(effect) is { HasCommitted: false } atomic)
-            return new(command, eventData, () => atomic.OnWriteBeside($"a {name}"), onRead: null);
+            return new(command, eventData, () => atomic.OnWriteBeside($"a {name}"), onRead);
         bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal)
             && command.CommandText.Contains($"'{Uri.EscapeDataString(token.Scope)}'", StringComparison.Ordinal);
         if (leader is null && transaction is null && !hasCondition && SessionFence.On(command.Connection!) is null)
@@ -71,7 +74,8 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     /// <summary>The context's connection checks all else. SQLite ignores the statements that protect a rebuilt table's children.</summary>
     private static WriteCheck? ForAtomicRun(DbCommand command, CommandEventData eventData, Participant participant) =>
         eventData.CommandSource == CommandSource.Migrations && Writes.MayWrite(command, eventData)
-            ? throw AtomicTransaction.Of(participant.Connection.Run!.Effect)!.Refuse("change the schema with a migration")
+        && (participant.Connection.Atomic ?? AtomicTransaction.Of(participant.Connection.Run?.Effect)) is { } atomic
+            ? throw atomic.Refuse("change the schema with a migration")
             : null;
 
     /// <summary>Warns once of a read that misses the writes of the work's transaction.</summary>
@@ -80,9 +84,6 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         $"'{work}' reads with an instance of {context} outside its transaction, and so misses what it has written there. Let that "
         + "context join with SetDbConnection and UseTransaction, or use AddAtomicJob, where all scopes join. If the query needs none "
         + "of these writes, run it in ExecuteUnfencedAsync");
-
-    private static bool SaysWrite(DbCommand command, CommandEventData eventData) => eventData.CommandSource is CommandSource.SaveChanges
-        || StatementText.Writes(command.CommandText, Providers.Find(eventData.Context!)?.HasBackslashEscapes == true);
 
     private static void WarnOfUnfenced(string name, WorkServices host) => host.Unprotected.Warn(
         (typeof(DbContext), name),
@@ -99,7 +100,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     {
         // A range of keys is meant to outlast a rollback.
         if (eventData.CommandSource is CommandSource.ValueGenerator) return false;
-        if (SaysWrite(command, eventData)) return true;
+        if (Writes.SaysWrite(command, eventData)) return true;
         DbContext context = eventData.Context!;
         string[] calls = [.. QueryText.UncommonCalls(command.CommandText)];
         if (calls.Length == 0) return false;

@@ -18,6 +18,7 @@ internal sealed class MemberWorkload(
         GroupOptions options = hosted.Services.OptionsOf<GroupOptions>(hosted.Name);
         GroupWork groupWork = new(RunPartitionAsync)
         {
+            Services = hosted.WorkServices,
             Fences = [.. hosted.Fences.Cast<IGroupFence>()],
             Names = names is null ? null : GetNamesAsync,
             // Requests need the work of a partition with replicas, because it keeps the followers in sync.

@@ -41,12 +41,12 @@ public abstract partial class AtomicJobTests(Database database)
                 });
             }
 
-            job.Shop.Add(new Order { Text = $"unsaved {job.Connection.ExecuteScalar<int>("SELECT count(*) FROM orders")}" });
+            await job.Shop.AddOrderAsync($"last {job.Connection.ExecuteScalar<int>("SELECT count(*) FROM orders")}");
             if (fails) throw new FormatException();
         }));
 
         (failure?.GetType()).ShouldBe(fails ? typeof(FormatException) : null, failure?.ToString());
-        (await database.ReadAsync()).ShouldBe(fails ? ["seed"] : ["seed", "job", "saw 2", "Dapper job", "own", "unsaved 5"]);
+        (await database.ReadAsync()).ShouldBe(fails ? ["seed"] : ["seed", "job", "saw 2", "Dapper job", "own", "last 5"]);
         host.Warnings.ShouldBeEmpty();
     }
 
@@ -112,7 +112,7 @@ public abstract partial class AtomicJobTests(Database database)
     [InlineData("open reader", "commands that overlap")]
     [InlineData("Dapper's scope", "TransactionScope")]
     [InlineData("own context", "is not from the container")]
-    [InlineData("second instance", "not its scope's own instance")]
+    [InlineData("savepoint", "cannot run \"SAVEPOINT item\"")]
     [InlineData("cast", "to the driver's class")]
     [InlineData("migration", "with a migration")]
     [InlineData("fenced", "cannot call ExecuteFencedAsync")]
@@ -127,8 +127,7 @@ public abstract partial class AtomicJobTests(Database database)
             "open reader" => WriteWhileReadingAsync(job),
             "Dapper's scope" => InScopeAsync(() => job.Connection.ExecuteAsync(Insert, new { text = "scope" })),
             "own context" => database.Open().AddOrderAsync("own"),
-            "second instance" => job.Services.CreateScope().ServiceProvider.GetRequiredService<Shop>().Orders
-                .ForEachAsync(order => order.Text = "unsaved"),
+            "savepoint" => job.Connection.ExecuteAsync("SAVEPOINT item"),
             "cast" => ((Npgsql.NpgsqlConnection)job.Shop.Database.GetDbConnection()).OpenAsync(),
             "migration" => job.Shop.GetService<IRelationalDatabaseCreator>().CreateTablesAsync(),
             _ => job.Shop.Database.ExecuteFencedAsync(_ => Task.CompletedTask),
@@ -200,18 +199,27 @@ public abstract partial class AtomicJobTests(Database database)
         (await database.ReadAsync()).ShouldBe(["seed", "False"]);
     }
 
-    [SkippableFact]
-    public async Task Changes_that_a_rollback_has_abandoned_are_not_saved_at_the_end()
+    [SkippableTheory]
+    [InlineData("own context")]
+    [InlineData("second instance")]
+    [InlineData("rolled back")]
+    public async Task Changes_that_are_left_unsaved_fail_the_run_for_good(string way)
     {
         await using AtomicHost host = new(database);
 
         InvalidOperationException refusal = await Should.ThrowAsync<InvalidOperationException>(host.RunAsync(async job =>
         {
-            await using IDbContextTransaction transaction = await job.Shop.Database.BeginTransactionAsync();
-            (await job.Shop.Orders.SingleAsync()).Text = "abandoned";
+            await job.Shop.AddOrderAsync("saved");
+            Shop shop = way == "second instance" ? job.Services.CreateScope().ServiceProvider.GetRequiredService<Shop>() : job.Shop;
+            await using (way == "rolled back" ? await shop.Database.BeginTransactionAsync() : null)
+                shop.Remove(await shop.Orders.SingleAsync(order => order.Text == "seed"));
+            if (way != "rolled back") return;
+            await using IDbContextTransaction next = await shop.Database.BeginTransactionAsync();
+            await next.CommitAsync();
         }));
 
-        refusal.Message.ShouldContain("unsaved in a Shop after a rollback");
+        refusal.Message.ShouldEndWith("unsaved in a Shop: call SaveChanges before it returns, or discard them with ChangeTracker.Clear().");
+        host.Tester.WouldRetry.ShouldBeFalse();
         (await database.ReadAsync()).ShouldBe(["seed"]);
     }
 

@@ -55,7 +55,7 @@ public sealed class AtomicRegistrationTests : IDisposable
         (await ReadAsync("shop")).ShouldBe("");
         for (int start = 0; start < 2; start++) (await StartAsync(services => AddSeed(services, fails: false))).Dispose();
 
-        (await ReadAsync("shop")).ShouldBe("own transaction,saw 1,unsaved");
+        (await ReadAsync("shop")).ShouldBe("own transaction,saw 1,last");
 
         void AddSeed(IServiceCollection services, bool fails) =>
             AddTenants(services).SeedAtStartup<Code>("seed", "1", (seed, token) => SeedAsync(seed, fails, token));
@@ -66,7 +66,7 @@ public sealed class AtomicRegistrationTests : IDisposable
             await seed.Shop.AddOrderAsync("own transaction");
             await seed.Shop.Database.CommitTransactionAsync(token);
             await seed.PublishAsync(handler => handler.Shop.AddOrderAsync($"saw {handler.Shop.Orders.Count()}"));
-            seed.Shop.Add(new Order { Text = "unsaved" });
+            await seed.Shop.AddOrderAsync("last");
             if (fails) throw new FormatException();
         }
     }
@@ -92,7 +92,7 @@ public sealed class AtomicRegistrationTests : IDisposable
 
         (failure?.Message.Contains("has another database", StringComparison.Ordinal))
             .ShouldBe(way == "reads" ? null : true, failure?.ToString());
-        failure?.Message.ShouldEndWith("register it with AddJob and let it save by itself.");
+        failure?.Message.ShouldEndWith("register it with AddJob.");
         (await ReadAsync("north")).ShouldBe(rows);
         (await ReadAsync("shop")).ShouldBe("");
     }

@@ -190,7 +190,7 @@ public abstract class DriverCheckTests(Database database)
             await write(own);
         }));
 
-        refusal.Message.ShouldMatch(@"cannot write on a connection that is not in its transaction: inject DbConnection.*Suppress\(\)");
+        refusal.Message.ShouldMatch(@"cannot run .+ on a connection that is not in its transaction: inject DbConnection.*Suppress\(\)");
         host.Tester.WouldRetry.ShouldBeFalse();
         return refusal;
     }

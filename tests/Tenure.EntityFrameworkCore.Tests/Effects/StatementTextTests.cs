@@ -9,9 +9,9 @@ public sealed class StatementTextTests
     [InlineData("# it's a comment\nSELECT INSERT('it\\'s; ok', 1, 1, '') INTO @text", true)]
     public void A_read_is_a_write_only_with_another_statement(string read, bool hasBackslashEscapes)
     {
-        StatementText.Writes(read, hasBackslashEscapes).ShouldBeFalse();
+        StatementText.Writes(StatementText.CodeOf(read, hasBackslashEscapes)).ShouldBeFalse();
 
         foreach (string write in (string[])["CALL bill()", "WITH d AS (DELETE FROM t) SELECT 1", "SELECT 1 INTO copy"])
-            StatementText.Writes($"{read}; {write}", hasBackslashEscapes).ShouldBeTrue(write);
+            StatementText.Writes(StatementText.CodeOf($"{read}; {write}", hasBackslashEscapes)).ShouldBeTrue(write);
     }
 }

@@ -12,6 +12,9 @@ internal sealed record GroupWork(Func<WorkRun, Partition, Task<WorkOutcome>> Run
     {
     }
 
+    /// <summary>Null without a host.</summary>
+    public WorkServices? Services { get; init; }
+
     /// <summary>Are raised before each start.</summary>
     public IReadOnlyList<IGroupFence> Fences { get; init; } = [];
 

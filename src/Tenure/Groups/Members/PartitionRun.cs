@@ -37,6 +37,8 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy, IEndPolicy
         _partition = new Partition(Election.Name, key.Partition, key.Name) { Run = this };
         FencingToken own = FencingToken.Create(_partition.ToString(), token, runs.Seat.Token.Holder);
         Leadership = new Leadership(this, own with { Writes = Election.Journal.Writes }, runs.Seat);
+        // A request or a caller of PartitionGroup can get the leadership before its work has a scope.
+        runs.Runner.Work.Services?.Serve(Leadership);
         _work = new WorkRun(Election, Leadership, policy: this);
     }
 

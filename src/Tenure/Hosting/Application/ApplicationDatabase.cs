@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
 using Tenure.Startup;
@@ -36,14 +37,15 @@ internal class ApplicationDatabase(string application)
     public virtual async Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost)
     {
         DbConnection connection = ((WorkConnection)scope.GetRequiredService<DbConnection>()).Driver;
-        await new AtomicTransaction(scope, connection, tick).RunAsync(work, step is null ? null : step.RunAsync, lost);
+        bool wasOpen = connection.State == ConnectionState.Open;
+        await new AtomicTransaction(scope, connection, tick).RunAsync(work, wasOpen, step is null ? null : step.RunAsync, lost);
     }
 
     /// <summary>Returns a connection of each pool that the services of a scope use. It opens none.</summary>
     public IEnumerable<(SqlProvider Provider, DbConnection Connection)> ConnectionsIn(IServiceProvider scope) =>
         from connection in WaysToConnect.Select(way => TryGet(way, scope)).OfType<DbConnection>()
-        from provider in SqlProviders.All
-        where provider.Server is not null && provider.MatchesConnection(connection.GetType().Name)
+        let provider = SqlProviders.Find(connection)
+        where provider?.Server is not null
         select (provider, connection);
 
     private static DbConnection? TryGet(Func<IServiceProvider, DbConnection?> way, IServiceProvider scope)

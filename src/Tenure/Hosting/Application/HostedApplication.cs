@@ -60,7 +60,8 @@ internal sealed class HostedApplication : IApplication
         services.AddSingleton(created);
         services.TryAddTransient(LeaderElectionBuilderExtensions.ResolveSqlFence);
         services.TryAddTransient(ConnectionFactory(services));
-        ContainerConnections.Decorate(services);
+        ContainerConnections.AddTo(services);
+        FrameworkServices.AddTo(services);
         DriverCheck.Start();
         return created;
     }

@@ -3,9 +3,14 @@ using System.Data.Common;
 
 namespace Tenure;
 
-/// <summary>The fenced transaction of one command. Disposing of it rolls back what is not committed.</summary>
+/// <summary>The fenced transaction of one command. Disposing of it rolls back what would not be committed without Tenure.</summary>
 internal sealed class CommandTransaction(DbTransaction transaction, DbConnection connection) : IDisposable, IAsyncDisposable
 {
+    private const string Savepoint = "SAVEPOINT tenure_command";
+
+    /// <summary>Whether the statements before a failed one have to commit.</summary>
+    private bool _keepsEarlierStatements;
+
     public DbTransaction Inner => transaction;
 
     /// <summary>Whether the command's own SQL may commit or roll back.</summary>
@@ -14,10 +19,37 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
     /// <summary>Follows the commit or the rollback.</summary>
     public Func<Task>? OnEndedAsync { get; init; }
 
+    /// <summary>Returns the isolation level that the command would have without Tenure, as far as the application has set it.</summary>
+    public static IsolationLevel LevelOf(DbConnection connection, string code) =>
+        SessionStatements.LevelOf(code) is not IsolationLevel.Unspecified and var own
+            ? own
+            : FencedConnection.Find(connection)?.Level ?? IsolationLevel.Unspecified;
+
+    /// <summary>Returns the error for a statement that the database has refused only because of this transaction.</summary>
+    public static InvalidOperationException Refuse(string code, DbException cause) => new(
+        $"A job or a work cannot run {StatementText.Quote(code)} in its fenced transaction: {OneLine.Of(cause.Message).TrimEnd('.')}. "
+        + "Run it inside Leadership.Suppress(), where it is not fenced.",
+        cause);
+
+    /// <summary>Puts the command into this transaction.</summary>
+    public async Task AdmitAsync(DbCommand command, SqlProvider provider, string code)
+    {
+        CallerContext.Leave();
+        command.Transaction = transaction;
+        bool hasSeveral = command.CommandType != CommandType.Text || TransactionStatements.CallsProcedure(code)
+            || command.CommandText.AsSpan().TrimEnd("; \r\n").Contains(';');
+        if (!provider.CommitsEachStatement || !hasSeveral || MayEndItself) return;
+        // A procedure may begin a transaction of its own, which must not commit after an error. That removes this savepoint.
+        // If this fails, so does the command.
+        await ((Task)connection.ReadValueAsync(Savepoint, transaction, CancellationToken.None)).SuppressThrowing();
+        _keepsEarlierStatements = true;
+    }
+
     public void Commit()
     {
         try
         {
+            _keepsEarlierStatements = false;
             transaction.Commit();
         }
         catch (InvalidOperationException) when (MayEndItself && connection.State == ConnectionState.Open)
@@ -31,6 +63,7 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
         CallerContext.Leave();
         try
         {
+            _keepsEarlierStatements = false;
             await transaction.CommitAsync(cancellationToken);
         }
         catch (InvalidOperationException) when (MayEndItself && connection.State == ConnectionState.Open)
@@ -43,6 +76,7 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
     {
         try
         {
+            if (_keepsEarlierStatements) Synchronously.Run(TryKeepAsync);
             transaction.Dispose();
         }
         finally
@@ -55,8 +89,21 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
     public async ValueTask DisposeAsync()
     {
         CallerContext.Leave();
+        if (_keepsEarlierStatements) await TryKeepAsync();
         await Rollback.OrCloseAsync(transaction, connection);
         ReopenCheck.EndImplicit(connection);
         if (OnEndedAsync is not null) await OnEndedAsync();
+    }
+
+    /// <summary>The caller gets the command's own error.</summary>
+    private async Task TryKeepAsync()
+    {
+        await KeepAsync().SuppressThrowing();
+
+        async Task KeepAsync()
+        {
+            await connection.ReadValueAsync($"RELEASE {Savepoint}", transaction, CancellationToken.None);
+            await CommitAsync();
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.ObjectModel;
 using System.Data;
 using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
@@ -6,18 +7,21 @@ using System.Diagnostics.CodeAnalysis;
 namespace Tenure;
 
 /// <summary>
-/// The rows of a command that has a transaction of its own. Closing the reader commits it, unless reading has failed.
+/// The rows of a command that has a transaction of its own. Closing the reader commits it, unless reading has failed. In an atomic run,
+/// it has none, and only closes its connection.
 /// </summary>
 /// <remarks>
 /// EF Core's own event for a closing reader is not enough. A retrying execution strategy buffers the rows, and the event
 /// then comes after the strategy has returned, or never if the buffering fails.
 /// </remarks>
-internal sealed class CommittingReader(DbDataReader reader, CommandTransaction transaction) : DbDataReader
+internal sealed class CommittingReader(DbDataReader reader, CommandTransaction? transaction) : DbDataReader, IDbColumnSchemaGenerator
 {
     private bool _hasFailed;
     private bool _isClosed;
 
-    public DbTransaction? OpenTransaction => _isClosed ? null : transaction.Inner;
+    public DbTransaction? OpenTransaction => _isClosed ? null : transaction?.Inner;
+
+    public Action? OnClosed { get; init; }
 
     public override int Depth => reader.Depth;
 
@@ -51,8 +55,10 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction t
         {
             // Some drivers hide the errors of unread rows in Dispose.
             using (reader) reader.Close();
-            if (!_hasFailed) transaction.Commit();
+            if (!_hasFailed) transaction?.Commit();
         }
+
+        OnClosed?.Invoke();
     }
 
     public override async Task CloseAsync()
@@ -63,8 +69,10 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction t
         await using (transaction)
         {
             await using (reader) await reader.CloseAsync();
-            if (!_hasFailed) await transaction.CommitAsync();
+            if (!_hasFailed && transaction is not null) await transaction.CommitAsync();
         }
+
+        OnClosed?.Invoke();
     }
 
     public override async ValueTask DisposeAsync()
@@ -126,6 +134,8 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction t
         reader.GetChars(ordinal, dataOffset, buffer, bufferOffset, length);
 
     public override DataTable? GetSchemaTable() => reader.GetSchemaTable();
+
+    public ReadOnlyCollection<DbColumn> GetColumnSchema() => reader.GetColumnSchema();
 
     public override IEnumerator GetEnumerator() => new DbEnumerator(this);
 

@@ -21,7 +21,7 @@ internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBin
     private static WorkConnection Wrap(DbConnection connection, WorkScope scope, bool isShared)
     {
         // A scoped service that is first needed while the run is suppressed may serve it afterwards.
-        WorkConnection wrapper = WorkConnection.Over(connection, scope.IsSuppressed ? default : scope.Origin);
+        WorkConnection wrapper = WorkConnection.Over(connection, RunFlow.IsSuppressed ? default : scope.Origin);
         if (!isShared) scope.Track(wrapper);
         return wrapper;
     }
@@ -31,9 +31,9 @@ internal sealed class ConnectionBinding(IServiceBinding? contexts) : IServiceBin
         public override string ConnectionString => driver.ConnectionString;
 
         protected override DbConnection CreateDbConnection() =>
-            scope.IsSuppressed ? driver.CreateConnection() : WorkConnection.Over(driver.CreateConnection(), scope.Origin);
+            RunFlow.IsSuppressed ? driver.CreateConnection() : WorkConnection.Over(driver.CreateConnection(), scope.Origin);
 
-        protected override DbCommand CreateDbCommand(string? commandText = null) => scope.IsSuppressed
+        protected override DbCommand CreateDbCommand(string? commandText = null) => RunFlow.IsSuppressed
             ? driver.CreateCommand(commandText)
             : new WorkCommand((WorkConnection)CreateDbConnection(), ownsConnection: true) { CommandText = commandText };
     }

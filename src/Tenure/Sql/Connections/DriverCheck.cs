@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics;
 
 namespace Tenure;
@@ -30,6 +31,9 @@ internal static class DriverCheck
 
     public static void Start() => _ = Listener.Value;
 
+    /// <summary>Oracle's driver has the class name of MySqlConnector's connection, but no activities.</summary>
+    public static bool Sees(DbConnection connection) => SqlProviders.Find(connection)?.Activities == connection.GetType().Namespace;
+
     private static ActivitySamplingResult Sample(ref ActivityCreationOptions<ActivityContext> activity)
     {
         string? text = NpgsqlStatements.TakeLast();
@@ -37,11 +41,12 @@ internal static class DriverCheck
         if (CheckedRun(activity.Name) is not { } run) return ActivitySamplingResult.None;
         SqlProvider driver = DriverOf(activity.Source)!;
         if (run.IsOver && driver.PrepareStop(clearsPools: run.IsFirstStop())) run.ThrowIfOver("The connection cannot run a command");
-        if (AtomicTransaction.Of(run.Effect) is not { IsOpen: true, HasCommitted: false } atomic) return ActivitySamplingResult.None;
+        AtomicTransaction? atomic = AtomicTransaction.Of(run.Effect);
+        if (atomic is null) run.HasSentCommands = true;
+        if (atomic is not { IsOpen: true, HasCommitted: false }) return ActivitySamplingResult.None;
 
         Exception? refusal = atomic.Outside.FindRefusal(text);
         if (refusal is not null && driver.PrepareStop(clearsPools: false)) throw refusal;
-        if (refusal is null && text is not null) return ActivitySamplingResult.None;
         _waiting = atomic.Outside;
         return ActivitySamplingResult.PropagationData;
     }

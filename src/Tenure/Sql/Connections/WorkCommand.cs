@@ -5,11 +5,13 @@ using System.Diagnostics.CodeAnalysis;
 namespace Tenure;
 
 /// <summary>A command of a <see cref="WorkConnection"/>, which prepares each of its executions.</summary>
-/// <param name="connection">Its connection.</param>
+/// <param name="connection">Its first connection.</param>
 /// <param name="ownsConnection">Whether it opens and closes the connection for each execution, as a data source's command does.</param>
 internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection) : DbCommand
 {
     private readonly DbCommand _driver = connection.Driver.CreateCommand();
+
+    private DbConnection? _connection = connection;
 
     /// <summary>Runs in place of the driver's command, if that cannot have the statements that must follow it.</summary>
     private DbBatch? _batch;
@@ -25,11 +27,10 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
 
     public override UpdateRowSource UpdatedRowSource { get; set; }
 
-    protected override DbConnection? DbConnection { get => connection; set => connection = value as WorkConnection ?? connection; }
+    protected override DbConnection? DbConnection { get => _connection; set => _connection = value; }
 
     protected override DbParameterCollection DbParameterCollection => _driver.Parameters;
 
-    /// <remarks>Only the application reads this. The connection knows its transaction.</remarks>
     protected override DbTransaction? DbTransaction { get; set; }
 
     public override void Cancel()
@@ -88,7 +89,7 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
     {
         bool isOneStatement = CommandType != CommandType.Text || Parameters is [{ ParameterName: "" }, ..];
         if (!isOneStatement || _driver.CommandText == CommandText) return null;
-        DbBatch batch = connection.Driver.CreateBatch();
+        DbBatch batch = _driver.Connection!.CreateBatch();
         batch.Timeout = CommandTimeout;
         foreach (string text in _driver.CommandText[CommandText.Length..].TrimStart('\n', ';').Split(';').Prepend(CommandText))
         {
@@ -112,36 +113,37 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
         Func<CommandBehavior, Task<T>> execute, CommandBehavior behavior, bool isInScope, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        AtomicTransaction? atomic = connection.Atomic;
-        if (typeof(T) == typeof(int) && connection.TryRunSavepointAsync(CommandText) is { } savepoint)
+        _driver.CommandText = CommandText;
+        if (_connection is not WorkConnection owner)
         {
-            await savepoint;
-            return default!;
+            (_driver.Connection, _driver.Transaction) = (_connection, Transaction);
+            return await execute(behavior);
         }
 
-        if (ownsConnection) await connection.OpenAsync(cancellationToken);
+        AtomicTransaction? atomic = owner.Atomic;
+        if (ownsConnection) await owner.OpenAsync(cancellationToken);
         bool closes = ownsConnection || behavior.HasFlag(CommandBehavior.CloseConnection);
-        // The session of an atomic run stays open.
-        if (closes && atomic is not null) closes = connection.AppearsOpen = false;
-        _driver.CommandText = CommandText;
         CommandTransaction? own = null;
         DbDataReader? reader = null;
         try
         {
             InlineCheck? inline = execute is Func<CommandBehavior, Task<int>> count ? new(() => count(behavior)) : null;
-            own = await connection.PrepareAsync(_driver, isInScope, inline, closes ? connection.CloseAsync : null, cancellationToken);
+            own = await owner.PrepareAsync(new(_driver, Transaction, isInScope, inline, closes), cancellationToken);
             if (inline?.Changed is T changed) return changed;
             if (atomic is not null) RunFlow.Exempt();
             _batch = BatchIfNeeded();
-            // The commit has to precede the close.
-            T result = await execute(closes && own is null
+            // The commit has to precede the close, and the session of an atomic run stays open.
+            T result = await execute(closes && own is null && atomic is null
                 ? behavior | CommandBehavior.CloseConnection
                 : behavior & ~CommandBehavior.CloseConnection);
             reader = result as DbDataReader;
-            if (own is null) return result;
-            if (reader is not null) return (T)(object)(connection.LastReader = new CommittingReader(reader, own));
-            await own.CommitAsync(cancellationToken);
-            return result;
+            if (reader is null && own is not null) await own.CommitAsync(cancellationToken);
+            if (reader is null || (own is null && (atomic is null || !closes))) return result;
+            return (T)(object)(owner.LastReader = new CommittingReader(reader, own) { OnClosed = own is null ? owner.Close : null });
+        }
+        catch (DbException exception) when (owner.FindRefusal(CommandText, exception, hasOwnTransaction: own is not null) is { } refusal)
+        {
+            throw refusal;
         }
         finally
         {
@@ -149,7 +151,15 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
             _batch = null;
             atomic?.Exit(_driver, reader);
             if (reader is null && own is not null) await own.DisposeAsync();
-            if (reader is null && closes) await connection.CloseAsync();
+            if (reader is null && closes) await owner.CloseAsync();
         }
     }
 }
+
+/// <summary>One execution of a <see cref="WorkCommand"/>.</summary>
+/// <param name="Command">The driver's command.</param>
+/// <param name="Transaction">The one that the application has named.</param>
+/// <param name="IsInScope">Whether the application's thread has a <c>TransactionScope</c>.</param>
+/// <param name="Inline">May run the command at once; null if the caller needs its rows.</param>
+/// <param name="Closes">Whether its end closes the connection.</param>
+internal readonly record struct Execution(DbCommand Command, DbTransaction? Transaction, bool IsInScope, InlineCheck? Inline, bool Closes);

@@ -9,11 +9,12 @@ namespace Tenure;
 /// What a work of <c>AddTenure</c> gets in place of the container's connection, and what the contexts of an atomic run have. In
 /// such a run, it stands for the run's transaction. Elsewhere each of its transactions is fenced, and so is each single command.
 /// </summary>
-internal class WorkConnection : DbConnection
+internal partial class WorkConnection : DbConnection
 {
     private readonly RunOrigin _origin;
     private WorkTransaction? _transaction;
     private (AtomicTransaction With, bool CanJoin)? _compared;
+    private StateChangeEventHandler? _handlers;
 
     /// <param name="driver">The application's own connection.</param>
     /// <param name="origin">Finds the run of each command. Without a run, a command goes to the driver as it is.</param>
@@ -29,6 +30,21 @@ internal class WorkConnection : DbConnection
 #pragma warning restore CA1816
     }
 
+    /// <remarks>The driver's connection may serve a request later, and must then call these handlers itself.</remarks>
+    public override event StateChangeEventHandler? StateChange
+    {
+        add
+        {
+            Driver.StateChange += value;
+            _handlers += value;
+        }
+        remove
+        {
+            Driver.StateChange -= value;
+            _handlers -= value;
+        }
+    }
+
     /// <summary>The application's own connection. It stays closed while this one stands for an atomic transaction.</summary>
     public DbConnection Driver { get; }
 
@@ -37,8 +53,11 @@ internal class WorkConnection : DbConnection
     {
         get
         {
-            if (AtomicTransaction.Of(Run?.Effect) is not { IsOpen: true } atomic) return null;
-            if (_compared?.With != atomic) _compared = (atomic, atomic.CanJoin(Driver, Driver.ConnectionString));
+            if (AtomicTransaction.Of(_origin.FindUnsuppressed(FencesConnections)?.Effect) is not { IsOpen: true } atomic) return null;
+            if (_compared?.With == atomic) return _compared.Value.CanJoin ? atomic : null;
+            // What the run has got before Leadership.Suppress() stays in it.
+            if (RunFlow.IsSuppressed && _origin.Run != atomic.Run) return null;
+            _compared = (atomic, atomic.CanJoin(Driver, Driver.ConnectionString));
             return _compared.Value.CanJoin ? atomic : null;
         }
     }
@@ -46,7 +65,11 @@ internal class WorkConnection : DbConnection
     /// <summary>What the application sees in an atomic run. So EF Core still lets its interceptors prepare each session.</summary>
     public bool AppearsOpen { get; set; }
 
-    public bool HasRolledBack => _transaction is { HasEnded: true, HasCommitted: false };
+    /// <summary>Rises with each close.</summary>
+    public long Closes { get; private set; }
+
+    /// <summary>The handlers of <see cref="StateChange"/> that run on this object in an atomic run.</summary>
+    public Delegate[] Handlers => _handlers?.GetInvocationList() ?? [];
 
     /// <summary>The rows of the last command that has a transaction of its own.</summary>
     public CommittingReader? LastReader { get; set; }
@@ -66,15 +89,22 @@ internal class WorkConnection : DbConnection
 
     public override string DataSource => Driver.DataSource;
 
+    public override int ConnectionTimeout => Driver.ConnectionTimeout;
+
     public override string ServerVersion => (Atomic?.Connection ?? Driver).ServerVersion;
 
     public override ConnectionState State =>
         Atomic is null ? Driver.State : AppearsOpen ? ConnectionState.Open : ConnectionState.Closed;
 
-    public RunContext? Run => _origin.Find(static run => run.Services?.FencesConnections == true);
+    public RunContext? Run => _origin.Find(FencesConnections);
 
-    public static WorkConnection Over(DbConnection driver, RunOrigin origin) =>
-        driver.GetType().Name == "NpgsqlConnection" ? new NpgSqlConnection(driver, origin) : new WorkConnection(driver, origin);
+    public static WorkConnection Over(DbConnection driver, RunOrigin origin) => driver.GetType().Name switch
+    {
+        "NpgsqlConnection" => new NpgSqlConnection(driver, origin),
+        "MySqlConnection" => new MySQLConnection(driver, origin),
+        "SqliteConnection" or "SQLiteConnection" => new SqLiteConnection(driver, origin),
+        _ => new WorkConnection(driver, origin),
+    };
 
     public static SqlFence FenceOf(RunContext run) =>
         run.Services!.Features.Find<SqlFence>()
@@ -99,12 +129,12 @@ internal class WorkConnection : DbConnection
     public override void Open()
     {
         if (Atomic is null) Driver.Open();
-        AppearsOpen = true;
+        Appear(isOpen: true);
     }
 
     public override Task OpenAsync(CancellationToken cancellationToken)
     {
-        AppearsOpen = true;
+        Appear(isOpen: true);
         return Atomic is null ? Driver.OpenAsync(cancellationToken) : Task.CompletedTask;
     }
 
@@ -113,8 +143,8 @@ internal class WorkConnection : DbConnection
     {
         LastReader?.Close();
         _transaction?.Dispose();
-        AppearsOpen = false;
-        if (Driver.State != ConnectionState.Closed && Atomic is null) Driver.Close();
+        Appear(isOpen: false);
+        if (Driver.State != ConnectionState.Closed && Atomic?.Connection != Driver) Driver.Close();
     }
 
     public override async Task CloseAsync()
@@ -122,8 +152,8 @@ internal class WorkConnection : DbConnection
         CallerContext.Leave();
         if (LastReader is not null) await LastReader.CloseAsync();
         if (_transaction is not null) await _transaction.DisposeAsync();
-        AppearsOpen = false;
-        if (Driver.State != ConnectionState.Closed && Atomic is null) await Driver.CloseAsync();
+        Appear(isOpen: false);
+        if (Driver.State != ConnectionState.Closed && Atomic?.Connection != Driver) await Driver.CloseAsync();
     }
 
     public override async ValueTask DisposeAsync()
@@ -145,86 +175,15 @@ internal class WorkConnection : DbConnection
         else if (transaction is not null) throw atomic.Refuse("use a TransactionScope");
     }
 
-    /// <summary>In an atomic run, a statement about a savepoint follows the rules of its transaction. Returns null for any other.</summary>
-    public Task? TryRunSavepointAsync(string text) => (_transaction, TransactionStatements.FindSavepoint(text)) switch
-    {
-        (NestedTransaction { HasEnded: false } open, ("SAVEPOINT", string name)) => open.SaveAsync(name),
-        (NestedTransaction { HasEnded: false } open, ("ROLLBACK", string name)) => open.RollbackAsync(name),
-        (NestedTransaction { HasEnded: false } open, ("RELEASE", string name)) => open.ReleaseAsync(name),
-        _ => null,
-    };
+    public override DataTable GetSchema() => GetSchema(DbMetaDataCollectionNames.MetaDataCollections);
 
-    /// <summary>Makes the driver's command safe to run. Returns the transaction to commit after it, if it has got its own.</summary>
-    /// <param name="command">The driver's command.</param>
-    /// <param name="isInScope">Whether the application's thread has a <c>TransactionScope</c>.</param>
-    /// <param name="inline">May run the command at once; null if the caller needs its rows.</param>
-    /// <param name="afterwards">Follows the end of the returned transaction.</param>
-    /// <param name="cancellationToken">Cancels the check.</param>
-    public async Task<CommandTransaction?> PrepareAsync(
-        DbCommand command, bool isInScope, InlineCheck? inline, Func<Task>? afterwards, CancellationToken cancellationToken)
-    {
-        if (Run is not { } run)
-        {
-            if (command.Connection != Driver) command.Connection = Driver;
-            command.Transaction = _transaction is OwnTransaction { HasEnded: false } open ? open.Driver : null;
-            return null;
-        }
+    public override DataTable GetSchema(string collectionName) => GetSchema(collectionName, []);
 
-        SqlFence fence = FenceOf(run);
-        SqlProvider provider = fence.Row(Driver, run.Token).Provider;
-        if (run.IsOver && run.IsFirstStop()) provider.PrepareStop(clearsPools: true);
-        run.ThrowIfOver("The DbConnection cannot run a command");
-        string text = command.CommandText;
-        string code = StatementText.CodeOf(text, provider.HasBackslashEscapes);
-        bool writes = command.CommandType != CommandType.Text || StatementText.Writes(text, provider.HasBackslashEscapes);
-        if (Atomic is { } atomic)
-        {
-            if (isInScope) throw atomic.Refuse("use a TransactionScope");
-            // The default would follow the connection.
-            int timeout = command.CommandTimeout;
-            if (command.Connection != atomic.Connection) command.Connection = atomic.Connection;
-            command.CommandTimeout = timeout;
-            await atomic.EnterAsync(command, code, Driver, writes);
-            return null;
-        }
+    public override DataTable GetSchema(string collectionName, string?[] restrictionValues) =>
+        (Atomic?.Connection ?? Driver).GetSchema(collectionName, restrictionValues);
 
-        if (command.Connection != Driver) command.Connection = Driver;
-        command.Transaction = CheckedTransaction.OpenOn(Driver);
-        if (writes) AtomicTransaction.Of(run.Effect)?.OnWriteBeside("a connection");
-        if (command.Transaction is not null)
-            return TransactionStatements.FindControl(code) is { } verb ? throw CannotRun($"{verb} in a transaction") : null;
-        if (_transaction is { HasEnded: false }) throw CannotRun("a command after its transaction has lost its connection");
-        if (SessionStatements.ChangesNoData(text)) return null;
-        // An atomic run may read a second database. On SQLite, a fenced read would wait for every writer.
-        if (!writes && (!provider.FunctionsCanWrite || AtomicTransaction.Of(run.Effect) is not null))
-        {
-            RunFlow.Exempt();
-            if (!fence.HasRaised(Driver, run.Token)) await fence.TryRaiseAsync(Driver, run.Token, cancellationToken);
-            return null;
-        }
-
-        if (isInScope && provider.Enlists)
-        {
-            bool isChecked = provider.AfterEnlistedWrite is not null
-                && await fence.TryCheckEnlistedAsync(Driver, run.Token, cancellationToken);
-            command.CommandText += isChecked ? provider.AfterEnlistedWrite : throw CannotRun("a command in this TransactionScope");
-            return null;
-        }
-
-        if (TransactionStatements.LeavesOpen(code)) throw CannotRun("a BEGIN without its end");
-        if (TransactionStatements.TurnsOffForeignKeys(code)) throw CannotRun("PRAGMA foreign_keys together with other statements");
-        if (inline is not null && await inline.TryRunAsync(fence, command, code, run.Token)) return null;
-        command.Transaction = await BeginAsync(run, SessionStatements.LevelOf(text), TransactionKind.Implicit, cancellationToken);
-        return new CommandTransaction(command.Transaction, Driver)
-        {
-            MayEndItself = TransactionStatements.FindControl(code) is not null,
-            OnEndedAsync = async () =>
-            {
-                await OnEndedAsync(run);
-                if (afterwards is not null) await afterwards();
-            },
-        };
-    }
+    protected override DbBatch CreateDbBatch() => throw new NotSupportedException(
+        "A fenced DbConnection cannot create a batch. Put the statements into one command, or run them after BeginTransaction.");
 
     protected override DbCommand CreateDbCommand() => new WorkCommand(this, ownsConnection: false);
 
@@ -237,10 +196,13 @@ internal class WorkConnection : DbConnection
         CallerContext.Leave();
         if (_transaction is { HasEnded: false }) throw new InvalidOperationException("The connection already has a transaction.");
         if (Atomic is { } atomic) return _transaction = await atomic.Savepoints.BeginAsync(this, isolationLevel);
-        RunContext? run = Run;
-        return _transaction = new OwnTransaction(this, run, run is null
-            ? await Driver.BeginTransactionAsync(isolationLevel, cancellationToken)
-            : await BeginAsync(run, isolationLevel, TransactionKind.Explicit, cancellationToken));
+        if (Run is { } run && !await FenceOf(run).IsReplicaAsync(Driver, run.Token, cancellationToken))
+        {
+            DbTransaction fenced = await BeginAsync(run, isolationLevel, TransactionKind.Explicit, cancellationToken);
+            return _transaction = new OwnTransaction(this, run, fenced);
+        }
+
+        return _transaction = new OwnTransaction(this, run: null, await Driver.BeginTransactionAsync(isolationLevel, cancellationToken));
     }
 
     /// <summary>A closed connection has nothing else to release, and may be one that the container disposes of later.</summary>
@@ -250,8 +212,16 @@ internal class WorkConnection : DbConnection
         base.Dispose(disposing);
     }
 
-    private static InvalidOperationException CannotRun(string what) =>
-        new($"A fenced DbConnection cannot run {what}: begin and end each transaction with BeginTransaction and its methods.");
+    private static bool FencesConnections(RunContext run) => run.Services?.FencesConnections == true;
+
+    private void Appear(bool isOpen)
+    {
+        bool changes = AppearsOpen != isOpen;
+        AppearsOpen = isOpen;
+        if (!isOpen) Closes++;
+        if (!changes || _handlers is null || Atomic is null) return;
+        _handlers(this, isOpen ? new(ConnectionState.Closed, ConnectionState.Open) : new(ConnectionState.Open, ConnectionState.Closed));
+    }
 
     private Task<DbTransaction> BeginAsync(RunContext run, IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken)
     {
@@ -269,6 +239,8 @@ internal class WorkConnection : DbConnection
 
     private sealed class OwnTransaction(WorkConnection owner, RunContext? run, DbTransaction begun) : WorkTransaction(owner, begun)
     {
+        public bool IsFenced => run is not null;
+
         public override Task SaveAsync(string savepointName, CancellationToken cancellationToken = default) =>
             Driver.SaveAsync(savepointName, cancellationToken);
 
@@ -291,7 +263,13 @@ internal class WorkConnection : DbConnection
 }
 
 /// <summary>
-/// Dapper passes a list as an array only if the class of a command's connection has Npgsql's name, in any case. The case differs, so
-/// that nobody else takes it for the driver's.
+/// Dapper and its extensions choose their dialect by the name of a connection's class, in any case. The case differs from the driver's, so
+/// that nobody else takes it for that class.
 /// </summary>
 internal sealed class NpgSqlConnection(DbConnection driver, RunOrigin origin) : WorkConnection(driver, origin);
+
+/// <inheritdoc cref="NpgSqlConnection"/>
+internal sealed class MySQLConnection(DbConnection driver, RunOrigin origin) : WorkConnection(driver, origin);
+
+/// <inheritdoc cref="NpgSqlConnection"/>
+internal sealed class SqLiteConnection(DbConnection driver, RunOrigin origin) : WorkConnection(driver, origin);

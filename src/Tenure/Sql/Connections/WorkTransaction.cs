@@ -11,7 +11,7 @@ internal abstract class WorkTransaction(DbConnection connection, DbTransaction d
 
     public bool HasEnded { get; private set; }
 
-    public bool HasCommitted { get; private set; }
+    public bool HasRolledBack { get; private set; }
 
     public override IsolationLevel IsolationLevel => driver.IsolationLevel;
 
@@ -56,8 +56,8 @@ internal abstract class WorkTransaction(DbConnection connection, DbTransaction d
         if (HasEnded) throw new InvalidOperationException("The transaction has already ended.");
         try
         {
+            HasRolledBack = !commits;
             await EndAsync(commits);
-            HasCommitted = commits;
         }
         finally
         {

@@ -19,6 +19,21 @@ internal sealed partial class FenceRow
         return await command.ExecuteScalarAsync(cancellationToken) is { } value and not DBNull ? Convert.ToBoolean(value, null) : null;
     }
 
+    /// <summary>Returns false for a replica, and if the table is missing or hidden from this user. It creates nothing.</summary>
+    public async Task<bool> HasWritableTableAsync(CancellationToken cancellationToken)
+    {
+        if (await CannotRaiseAsync(cancellationToken) != false) return false;
+        try
+        {
+            await ReadAsync(cancellationToken);
+            return true;
+        }
+        catch (FenceException exception)
+        {
+            return exception.InnerException is null;
+        }
+    }
+
     /// <summary>Returns false if the options forbid it.</summary>
     /// <exception cref="FenceException">The database is a replica, is being restored, or this user may not create tables.</exception>
     public async Task<bool> TryCreateTablesAsync(CancellationToken cancellationToken)

@@ -26,6 +26,12 @@ internal sealed class FencedConnection
     /// <summary>Whether the fence itself opens it, for a transaction that checks the token.</summary>
     public bool IsOpeningFenced { get; private set; }
 
+    /// <summary>Whether the container's factory has returned it open.</summary>
+    public bool IsOpenedByRegistration { get; set; }
+
+    /// <summary>The isolation level that the application has set for its session, and that the driver's transactions ignore.</summary>
+    public IsolationLevel Level { get; private set; } = IsolationLevel.Unspecified;
+
     /// <summary>The session of its latest fenced transaction, until it is closed.</summary>
     public FencedSession? Session { private get; set; }
 
@@ -36,6 +42,13 @@ internal sealed class FencedConnection
     public static FencedConnection? Find(DbConnection connection) => States.TryGetValue(connection, out var state) ? state : null;
 
     public static FencedConnection Of(DbConnection connection) => States.GetValue(connection, static each => new(each));
+
+    /// <summary>Call it for each command with the application's own SQL.</summary>
+    public static void OnCommand(DbCommand command)
+    {
+        if (SessionStatements.SessionLevelOf(command.CommandText) is not IsolationLevel.Unspecified and var level)
+            Of(command.Connection!).Level = level;
+    }
 
     /// <summary>Opens a connection without a check. The caller begins a fenced transaction, or closes it again.</summary>
     public static async Task OpenAsync(DbConnection connection, CancellationToken cancellationToken)
@@ -63,7 +76,7 @@ internal sealed class FencedConnection
             return;
         }
 
-        Fenced = null;
+        (Fenced, Level, IsOpenedByRegistration) = (null, IsolationLevel.Unspecified, false);
         session?.OnClosed();
     }
 }

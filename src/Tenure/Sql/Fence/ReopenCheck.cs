@@ -34,7 +34,7 @@ internal sealed class ReopenCheck
     private readonly TransactionKind _kind;
     private readonly Func<bool>? _isHeld;
     private readonly object? _flow = Flow.Value;
-    private readonly Leadership? _leadership = Leadership.Current;
+    private readonly Leadership? _leadership = RunContext.Current?.Leadership;
 
     /// <summary>Null once the session has ended.</summary>
     private DbTransaction? _transaction;
@@ -72,7 +72,7 @@ internal sealed class ReopenCheck
         get
         {
             if (_isHeld?.Invoke() == true) return true;
-            return _leadership is null ? Flow.Value == _flow : Leadership.Current == _leadership;
+            return _leadership is null ? Flow.Value == _flow : RunContext.Current?.Leadership == _leadership;
         }
     }
 

@@ -10,6 +10,32 @@ public sealed partial class SqlFence
 
     internal bool HasRaised(DbConnection connection, FencingToken token) => Raiser(token).HasRaised(Row(connection, token), token);
 
+    /// <summary>Whether the connection leads to a read replica, which can have no fenced transaction, and needs none.</summary>
+    internal async Task<bool> IsReplicaAsync(DbConnection connection, FencingToken token, CancellationToken cancellationToken) =>
+        !HasRaised(connection, token) && await Row(connection, token).CannotRaiseAsync(cancellationToken) == true;
+
+    /// <summary>
+    /// Whether a query runs as it is, because its database has no fence for this user, and it calls no function that writes. Such a
+    /// database gets no table. No former leader can add a row there any more, so the query misses none of its writes.
+    /// </summary>
+    /// <param name="query">Its text does not write.</param>
+    /// <param name="token">The run's token.</param>
+    /// <param name="isInTransaction">A raise would then commit the application's transaction.</param>
+    /// <param name="cancellationToken">Stops the check.</param>
+    internal async Task<bool> NeedsNoFenceAsync(
+        DbCommand query, FencingToken token, bool isInTransaction, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        FenceRow row = Row(query.Connection!, token, query.Transaction);
+        if (HasRaised(row.Connection, token)) return false;
+        bool hasFence = await row.HasWritableTableAsync(cancellationToken)
+            && (isInTransaction || await TryRaiseAsync(row.Connection, token, cancellationToken));
+        if (hasFence) return false;
+        string[] calls = [.. StoredFunctions.CallsIn(query.CommandText)];
+        return calls is []
+            || !(await StoredFunctions.ReadWritersAsync(row.Provider, row.Connection, query.Transaction, cancellationToken)).Overlaps(calls);
+    }
+
     /// <summary>
     /// Raises the fence, unless the connection cannot write for the leader anyway: it leads to a read replica or to a database
     /// without the fence, or its user may only read. Returns false in these cases.

@@ -20,10 +20,11 @@ internal sealed class StorageCheck(FenceTable table)
         new(concurrencyLevel: 1, capacity: 1);
 
     /// <summary>Returns a table that the statement changes, and that had no transactions at the last check.</summary>
-    public (string Table, string Engine)? FindWithoutRollback(FenceRow row, string statement)
+    public (string Table, string Engine)? FindWithoutRollback(FenceRow row, string code)
     {
         if (_engines.GetValueOrDefault(row.Place) is not { Count: > 0 } engines) return null;
-        if (StatementText.TargetsOf(statement).FirstOrDefault(engines.ContainsKey) is not { } name) return null;
+        HashSet<string> targets = new(StatementText.TargetsOf(code), StringComparer.OrdinalIgnoreCase);
+        if (engines.Keys.FirstOrDefault(each => targets.Contains(StatementText.NameOf(each))) is not { } name) return null;
         // The next run must see that an operator has converted the table.
         _validUntil[row.Place] = 0;
         return (name, engines[name]);

@@ -14,6 +14,8 @@ namespace Tenure;
 internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection, Tick? tick)
     : FencedTransaction(WorkConnection.FenceOf(scope.Context), connection, scope.Leadership.Token, tick, IsolationLevel.Unspecified)
 {
+    public const string SaveOrDiscard = "call SaveChanges before it returns, or discard them with ChangeTracker.Clear().";
+
     private const string CommandSavepoint = "tenure_command";
     private const string Overlap = "run commands that overlap, as parallel handlers and unbuffered Dapper queries do";
 
@@ -43,7 +45,11 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     public DbTransaction Transaction { get; private set; } = null!;
 
+    public RunContext Run => scope.Context;
+
     public Savepoints Savepoints => field ??= new(this);
+
+    public SharedSession Session => field ??= new(this);
 
     /// <summary>How the latest queries free the connection, if they are still open. Each turn empties it.</summary>
     public ConcurrentQueue<Func<Task>> BeforeNextCommand { get; } = [];
@@ -61,24 +67,32 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     public string Subject => HasTick ? $"The atomic job '{Row.Scope}'" : "A seed";
 
+    /// <summary>The advice for code that cannot be atomic.</summary>
+    public string AsPlainRun => $"if it is safe to repeat, register it with {(HasTick ? "AddJob" : "RunAtStartup")}.";
+
     /// <summary>The advice for code that needs a transaction of its own.</summary>
     private string Instead => HasTick
         ? "register it with AddJob, and call ClaimOnceAsync in a transaction of its own."
-        : "register it with RunAtStartup, make it safe to repeat, and let it save by itself.";
+        : "register it with RunAtStartup, and make it safe to repeat.";
 
     /// <summary>Returns null unless the run is atomic, and its work has begun.</summary>
     public static AtomicTransaction? Of(IEffect? run) => run?.Features.Find<AtomicTransaction>();
 
     /// <summary>Begins, runs the work unless the tick is done, and commits.</summary>
     /// <param name="work">The application's code.</param>
+    /// <param name="wasOpen">Whether the application has opened the connection.</param>
     /// <param name="storeVersion">For a seed, runs the work unless its version is stored, and stores that.</param>
     /// <param name="lost">The run's token.</param>
     public async Task RunAsync(
-        Func<Task> work, Func<SqlFence, DbTransaction, Func<Task>, CancellationToken, Task>? storeVersion, CancellationToken lost)
+        Func<Task> work, bool wasOpen, Func<SqlFence, DbTransaction, Func<Task>, CancellationToken, Task>? storeVersion,
+        CancellationToken lost)
     {
         if (Provider.IsExperimental)
             throw new InvalidOperationException($"{Subject} cannot run on {Provider.Products[0]}: {Instead}");
 
+        Session.WasUsedBefore = wasOpen && (Run.HasSentCommands || !DriverCheck.Sees(Connection));
+        // On SQLite, the first key of Data Protection would wait for this transaction, which would wait for the key.
+        if (!HasTick && Provider.Server is null) OutsideKeys.Load(scope.Services.Host);
         // Only the work's own commands are checked at the driver.
         RunFlow.Exempt();
         NpgsqlStatements.CountRuns(1);
@@ -110,7 +124,9 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     {
         if (other.GetType() != Connection.GetType()) return false;
         (bool isSamePlace, string? conflict) = ConnectionSettings.Compare(Connection, connectionString);
-        return conflict is null ? isSamePlace : throw Refuse($"use connections that differ in '{conflict}'");
+        // Code inside Leadership.Suppress() asks for no part in the run.
+        return conflict is null || RunFlow.IsSuppressed ? isSamePlace && conflict is null
+            : throw Refuse($"use connections that differ in '{conflict}'");
     }
 
     /// <summary>Returns a connection that stands for this transaction, if the given one leads to its database.</summary>
@@ -128,27 +144,39 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     /// <summary>Gives a command of the application the connection, until <see cref="Exit"/>.</summary>
     /// <param name="command">It is about to run.</param>
     /// <param name="code">Its text as from <see cref="StatementText.CodeOf"/>, if the application has written it.</param>
-    /// <param name="user">The connection that it would have without Tenure.</param>
+    /// <param name="caller">Its connection.</param>
     /// <param name="writes">False if it only reads.</param>
-    public async Task EnterAsync(DbCommand command, string code, object user, bool writes)
+    public async Task EnterAsync(DbCommand command, string code, WorkConnection caller, bool writes)
     {
         CallerContext.Leave();
+        DbConnection user = caller.Driver;
         string? verb = TransactionStatements.FindControl(code);
         if (Provider.CommitsEachSchemaChange) verb ??= TransactionStatements.FindImplicitCommit(code);
         if (verb is not null) throw Refuse($"run {verb}, which would end its transaction early");
+        if (TransactionStatements.HasSavepoint(code))
+            throw Refuse($"run {StatementText.Quote(code)}", fix: $"use BeginTransaction and its methods for savepoints. Or {AsPlainRun}");
         if (writes && OutboxStatements.StoresMessage(command.CommandText)) throw RefuseOutbox();
-        if (writes && Row.Table.Storage.FindWithoutRollback(Row, command.CommandText) is var (table, engine))
+        if (writes && Row.Table.Storage.FindWithoutRollback(Row, code) is var (table, engine))
             throw Refuse($"write to {table}, whose engine is {engine} instead of InnoDB, and cannot roll back");
         // On PostgreSQL, a transaction that has aborted itself would fail in the same way without Tenure, until its rollback.
         bool errorsAbort = Row.Table.RequireTransaction is null;
         bool isOwnError = errorsAbort && user == _lastUser && user == Savepoints.InnermostOwner;
         await TakeTurnAsync(command, checksFirst: !isOwnError);
+        Session.Enter(caller, command, code);
+        if (user != _lastUser && TransactionStatements.AsksAboutLastCommand(code))
+        {
+            throw Refuse(
+                $"run {StatementText.Quote(code)} after a command of another connection, on which it would report",
+                fix: $"send it in one command with its statement. Or {AsPlainRun}");
+        }
+
         (command.Transaction, _lastUser) = (Transaction, user);
         // A procedure may commit, and an error outside the run's flow goes unnoticed.
-        bool isProcedure = command.CommandType != CommandType.Text || code.Contains("CALL", StringComparison.OrdinalIgnoreCase);
+        bool isProcedure = command.CommandType != CommandType.Text || TransactionStatements.CallsProcedure(code);
         if (isProcedure || RunContext.Current != scope.Context) _mayBeAborted = true;
         if (!writes) return;
         Savepoints.OnWrite(user);
+        Outside.OnJoinedWrite(code);
         // An outbox holds a transaction, and catches the errors of its handlers. Other writes are spared the round trips.
         if (!errorsAbort || !Savepoints.AreOnlyOfOthers(user)) return;
         await SaveAsync(CommandSavepoint);
@@ -201,8 +229,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     /// <param name="fix">Replaces the usual advice.</param>
     public InvalidOperationException Refuse(string action, bool isFinal = true, Exception? cause = null, string? fix = null)
     {
-        string other = HasTick ? "AddJob" : "RunAtStartup";
-        fix ??= $"change that, or if it is safe to repeat, register it with {other} and let it save by itself.";
+        fix ??= $"change that, or {AsPlainRun}";
         lock (_gate)
         {
             if (_refusal is not null) return new(_refusal.Message, _refusal.InnerException);
@@ -210,6 +237,10 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             return _refusal = new($"{Subject} cannot {action}: {fix}", cause);
         }
     }
+
+    public InvalidOperationException RefuseForeign(DbTransaction foreign) => Refuse(
+        $"run a command in a {foreign.GetType().Name} that its connection has not begun",
+        fix: $"call BeginTransaction on the DbConnection that runs the command. Or {AsPlainRun}");
 
     public InvalidOperationException RefuseOutbox() =>
         Refuse("publish to an outbox of CAP or Wolverine, which would send the message before the run has committed", fix: Instead);
@@ -243,7 +274,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             ThrowIfRefused();
             // A tick that commits without its changes would never run again. A lost connection must not end the attempts.
             if (Connection.State is not (ConnectionState.Closed or ConnectionState.Broken) && run.FindUnsaved?.Invoke() is { } context)
-                throw Refuse($"leave changes unsaved in a {context} that is not its scope's own instance of that class");
+                throw Refuse($"leave changes unsaved in a {context}", fix: SaveOrDiscard);
             // Without Tenure, the end of its connection would roll back a transaction that the run has left open.
             scope.Context.HasCutTransaction = Savepoints.InnermostOwner is not null;
             await Savepoints.RollBackAllAsync();
@@ -298,7 +329,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     private string? Notice(Exception error)
     {
         if (error is DbException) _mayBeAborted = true;
-        if (error is InvalidCastException && error.Message.Contains($"'{nameof(Tenure)}.", StringComparison.Ordinal))
+        if (!RunFlow.IsSuppressed && CaughtErrors.IsCastOfWrapper(error))
             Refuse("cast its connection, transaction or command to the driver's class, as bulk imports do", cause: error, fix: Instead);
         return null;
     }

@@ -29,8 +29,11 @@ internal sealed class Savepoints(AtomicTransaction atomic)
         return transaction;
     }
 
+    /// <summary>Returns the open transaction that the commands of this connection would be in.</summary>
+    public NestedTransaction? Of(object user) => HasAny ? _open.FindLast(each => each.Of.Owner == user)?.Of : null;
+
     /// <summary>Whether a transaction is open, but none of this connection.</summary>
-    public bool AreOnlyOfOthers(object user) => HasAny && _open.All(each => each.Of.Owner != user);
+    public bool AreOnlyOfOthers(object user) => HasAny && Of(user) is null;
 
     public void OnWrite(object writer)
     {

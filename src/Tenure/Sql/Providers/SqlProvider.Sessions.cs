@@ -19,6 +19,15 @@ internal abstract partial class SqlProvider
     /// <summary>Whether the driver runs a command in autocommit mode if its transaction was rolled back.</summary>
     public virtual bool IgnoresEndedTransaction => false;
 
+    /// <summary>Whether <c>SET LOCAL</c> ends with its transaction.</summary>
+    public virtual bool HasLocalSettings => false;
+
+    /// <summary>Whether the statements of a command outside a transaction commit one by one, instead of together.</summary>
+    public virtual bool CommitsEachStatement => true;
+
+    /// <summary>Returns the application's function that the connection's data source calls for a session, if it has one.</summary>
+    public virtual Delegate? FindInitializer(DbConnection connection) => null;
+
     /// <summary>Whether a handler of the open event can run asynchronous commands, and wait for them.</summary>
     public virtual bool AllowsAsyncInOpenEvent => true;
 

@@ -29,7 +29,7 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
     /// <summary>Returns null in the work of another election or a group with fences, whose writes must keep their token.</summary>
     private RunFlow? ReserveCurrent()
     {
-        FencingToken? outer = Leadership.Current?.Token;
+        FencingToken? outer = RunContext.Current?.Token;
         bool isInFencedWork = outer is not null && outer.Scope != Name && HasFences(outer.Registration);
         return isInFencedWork ? null : RunFlow.Begin(RunContext.Current);
     }
@@ -54,6 +54,8 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
             throw;
         }
 
+        // Only AddTenure promises to fence the container's connections.
+        if (HostedElection.Find(services, Name)?.WorkServices is { FencesConnections: true } work) work.Serve(leadership);
         if (current is not null) leadership.BecomeCurrent(current);
         return leadership;
     }

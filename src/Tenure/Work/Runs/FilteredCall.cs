@@ -22,10 +22,20 @@ internal sealed class FilteredCall(WorkScope scope, object? subject, Func<Task> 
 
     private Task RunFromAsync(int index) => index == scope.Services.Filters.Count ? StartAsync() : RunFilterAsync(index);
 
-    private Task StartAsync()
+    private async Task StartAsync()
     {
         scope.Run?.HasStartedInTime = !lost.IsCancellationRequested;
-        return work();
+        try
+        {
+            await work();
+        }
+        catch (InvalidCastException cast) when (scope.Services.FencesConnections && CaughtErrors.IsCastOfWrapper(cast))
+        {
+            throw new InvalidOperationException(
+                $"A job or a work cannot cast its fenced connection, command or reader to the driver's class. {cast.Message} Use a "
+                + "context's GetDbConnection(), or inject the driver's own class, which is not fenced.",
+                cast);
+        }
     }
 
     private async Task RunFilterAsync(int index)

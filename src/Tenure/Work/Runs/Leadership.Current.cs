@@ -18,14 +18,19 @@ public sealed partial class Leadership
     /// It stays set after the leadership has ended, so that a late write still carries the old token and is refused. Only a job or
     /// a seed that has succeeded lets go: in the tasks that it has left running, this is then null.
     /// </remarks>
-    public static Leadership? Current => RunContext.Current?.Leadership;
+    public static Leadership? Current => RunFlow.Current?.Suppression is { IsOfFramework: true, Run: { HasLetGo: false } logged }
+        ? logged.Leadership
+        : RunContext.Current?.Leadership;
 
     /// <summary>
-    /// Leaves the current job or work, for a write that is meant to land in any case, such as a log's. Until you dispose of the
-    /// result, the calling method is ordinary code, and the tasks that it starts stay so. The contexts and connections that it
-    /// creates are not fenced, are not stopped after a lost lease, and do not join an atomic job's transaction.
+    /// Leaves the current job or work, for a write that is meant to land in any case. Until you dispose of the result, the calling
+    /// method is ordinary code, and the tasks that it starts stay so. Their commands are not fenced, and are not stopped after a lost
+    /// lease, wherever their context or connection was created.
     /// </summary>
-    /// <remarks>A context or a connection that the work has got before still belongs to it.</remarks>
+    /// <remarks>
+    /// A context or a connection that an atomic job has got before stays in that job's transaction. One that is created inside the
+    /// block does not join it.
+    /// </remarks>
     /// <returns>An object whose disposal returns to the work.</returns>
     public static IDisposable Suppress() => RunFlow.Suppress();
 
@@ -34,7 +39,8 @@ public sealed partial class Leadership
     /// are fenced. Use it in a callback that writes through a singleton.
     /// </summary>
     /// <returns>An object whose disposal restores what was current before.</returns>
-    public IDisposable Enter() => RunFlow.Enter(Current == this ? RunContext.Current! : LatestEffect ?? new RunContext(this));
+    public IDisposable Enter() =>
+        RunFlow.Enter(RunContext.Current is { } run && run.Leadership == this ? run : LatestEffect ?? new RunContext(this));
 
     /// <summary>Makes this leadership current in the flow that has campaigned for it.</summary>
     internal void BecomeCurrent(RunFlow campaign)
@@ -44,7 +50,7 @@ public sealed partial class Leadership
         campaign.Run = new RunContext(this);
     }
 
-    private partial bool IsCallersOwn() => (RunFlow.Current?.Run ?? RunFlow.Current?.Suppressed)?.Leadership == this;
+    private partial bool IsCallersOwn() => (RunFlow.Current?.Run ?? RunFlow.Current?.Suppression?.Run)?.Leadership == this;
 
     /// <summary>This reaches only the caller. Tasks that it has started keep the leadership, so their late writes are refused.</summary>
     partial void OnDisposing()

@@ -14,7 +14,9 @@ internal sealed class RunFlow : IDisposable
     {
         Run = run;
         _previous = previous;
-        Exempts = previous?.Exempts == true;
+        // Code that enters a run inside Suppress asks for its protection.
+        Suppression = run is null ? previous?.Suppression : null;
+        Exempts = previous?.Exempts == true && Suppression == previous.Suppression;
         Ambient.Value = this;
     }
 
@@ -26,6 +28,8 @@ internal sealed class RunFlow : IDisposable
     /// <summary>Whether the commands are Tenure's own, or are meant to lack the run's protection.</summary>
     public static bool IsExempt => Current?.Exempts == true;
 
+    public static bool IsSuppressed => Current?.Suppression is not null;
+
     /// <summary>A campaign of the application sets it after the victory.</summary>
     public RunContext? Run { get; set; }
 
@@ -35,8 +39,8 @@ internal sealed class RunFlow : IDisposable
     /// <summary>Whether the run's scope is creating a service.</summary>
     public bool IsResolving { get; private set; }
 
-    /// <summary>The run that the application has left with <see cref="Leadership.Suppress"/>.</summary>
-    public RunContext? Suppressed { get; private init; }
+    /// <summary>Null unless the flow is inside <see cref="Leadership.Suppress"/> or one of the framework's own services.</summary>
+    public Suppression? Suppression { get; private init; }
 
     private bool Exempts { get; init; }
 
@@ -54,12 +58,12 @@ internal sealed class RunFlow : IDisposable
 
     public static RunFlow Exempt() => new(Current?.Run, Current) { Exempts = true };
 
-    /// <summary>Leaves the run, and also keeps its scope from entering it.</summary>
-    public static RunFlow Suppress()
-    {
-        RunContext? suppressed = Current?.Run ?? Current?.Suppressed;
-        return new(run: null, Current) { Exempts = true, Suppressed = suppressed };
-    }
+    /// <summary>Leaves the run, and also keeps its scope and its objects from entering it.</summary>
+    public static RunFlow Suppress(bool isOfFramework = false) =>
+        new(run: null, Current) { Exempts = true, Suppression = new(Current?.Run ?? Current?.Suppression?.Run, isOfFramework) };
+
+    /// <summary>Returns null outside a run, so that requests pay nothing.</summary>
+    public static RunFlow? SuppressForFramework() => Current?.Run is null ? null : Suppress(isOfFramework: true);
 
     /// <summary>A loop that was started meanwhile keeps this value, but creates nothing for the scope any more.</summary>
     public void Dispose()
@@ -68,3 +72,7 @@ internal sealed class RunFlow : IDisposable
         if (Current?.Run == Run) Ambient.Value = _previous;
     }
 }
+
+/// <param name="Run">The run that the flow has left, if any.</param>
+/// <param name="IsOfFramework">Whether Tenure has left it, for a log or a cache.</param>
+internal sealed record Suppression(RunContext? Run, bool IsOfFramework);

@@ -12,9 +12,16 @@ internal readonly record struct RunOrigin(RunContext? Run, bool IsOfScope)
     /// serves another run, because a shared client may call it on a thread that an earlier leadership has started.
     /// </summary>
     /// <param name="fences">Whether a run fences the object at all.</param>
-    public RunContext? Find(Predicate<RunContext>? fences = null)
+    public RunContext? Find(Predicate<RunContext>? fences = null) => RunFlow.IsSuppressed ? null : FindFor(RunContext.Current, fences);
+
+    /// <summary>Returns the run that a command would have outside <see cref="Leadership.Suppress"/>.</summary>
+    /// <param name="fences">Whether a run fences the object at all.</param>
+    public RunContext? FindUnsuppressed(Predicate<RunContext>? fences = null) =>
+        FindFor(RunFlow.Current?.Suppression?.Run is { HasLetGo: false } left ? left : RunContext.Current, fences);
+
+    private RunContext? FindFor(RunContext? current, Predicate<RunContext>? fences)
     {
-        RunContext? caller = RunContext.Current is { } current && fences?.Invoke(current) != false ? current : null;
+        RunContext? caller = current is not null && fences?.Invoke(current) != false ? current : null;
         if (Run is null or { HasLetGo: true } || fences?.Invoke(Run) == false) return caller;
         // The scope of a whole leadership serves each of its ticks.
         bool servesCaller = !IsOfScope || (Run.Effect is null && caller?.Leadership == Run.Leadership);

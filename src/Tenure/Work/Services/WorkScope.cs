@@ -36,8 +36,6 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
 
     public RunOrigin Origin => new(context, IsOfScope: true);
 
-    public bool IsSuppressed => RunFlow.Current?.Suppressed?.Leadership == Leadership;
-
     public Leadership Leadership => context.Leadership;
 
     /// <summary>The first scope of the leadership.</summary>
@@ -55,7 +53,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     public void Own(object disposable) => (_owned ??= []).Push(disposable);
 
     /// <summary>Ties what is created to this scope's run, until the result is disposed.</summary>
-    public IDisposable? Enter() => services.IsFenced && !IsSuppressed ? RunFlow.Resolve(context) : null;
+    public IDisposable? Enter() => services.IsFenced && !RunFlow.IsSuppressed ? RunFlow.Resolve(context) : null;
 
     public IServiceScope CreateScope()
     {

@@ -22,7 +22,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// <summary>The host's root services.</summary>
     public IServiceProvider Host => host;
 
-    /// <summary>It is known from the first scope on, because a late write may come after the container's disposal.</summary>
+    /// <summary>It is known from the first leadership on, because a late write may come after the container's disposal.</summary>
     public LeaderElection Candidate { get; private set; } = null!;
 
     public Features Features { get; } = new();
@@ -60,14 +60,20 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     public static bool IsConnection(Type type) =>
         type == typeof(DbConnection) || type == typeof(IDbConnection) || type == typeof(DbDataSource);
 
+    /// <summary>Gives a leadership these services. Call it before any code of the application can get that leadership.</summary>
+    public void Serve(Leadership leadership)
+    {
+        Candidate ??= host.Election(election.Name);
+        leadership.Token.Host(leadership).Features.GetOrAdd(this);
+    }
+
     public WorkScope CreateScope(RunContext run) => CreateScope(run, parent: null);
 
     /// <param name="run">The run that the scope's services belong to. Its first scope is its own.</param>
     /// <param name="parent">The scope that creates this one; null for the first of a leadership.</param>
     public WorkScope CreateScope(RunContext run, WorkScope? parent)
     {
-        Candidate ??= host.Election(election.Name);
-        if (parent is null) run.Token.Host(run.Leadership).Features.GetOrAdd(this);
+        if (parent is null) Serve(run.Leadership);
         WorkScope scope = new(this, host.CreateAsyncScope(), run, parent);
         run.Scope ??= scope;
         return scope;

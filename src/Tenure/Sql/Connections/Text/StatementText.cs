@@ -2,26 +2,55 @@ using System.Text.RegularExpressions;
 
 namespace Tenure;
 
-/// <summary>Finds the statements that write by themselves, without the help of a function.</summary>
+/// <summary>What the text of a command shows without a parser.</summary>
+/// <remarks>The parameter <c>code</c> is the result of <see cref="CodeOf"/>.</remarks>
 internal static partial class StatementText
 {
     private const RegexOptions Keywords = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
+    private const string Table = @"(ONLY\s+)? (\w+\s*\.\s*)* (?<table>[\w$]+)";
+    private const int MaxQuoted = 80;
 
-    public static bool Writes(string text, bool hasBackslashEscapes) =>
-        CodeOf(text, hasBackslashEscapes).Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .Any(statement => !StartOfRead().IsMatch(statement) || NestedWrite().IsMatch(statement));
+    /// <summary>Whether a statement writes by itself, without the help of a function.</summary>
+    public static bool Writes(string code) => StatementsOf(code).Any(each => !StartOfRead().IsMatch(each) || NestedWrite().IsMatch(each));
 
-    /// <summary>Returns the text without its comments, and with a placeholder for each string and quoted name.</summary>
-    public static string CodeOf(string text, bool hasBackslashEscapes) =>
-        (hasBackslashEscapes ? QuotedWithBackslashes() : Quoted()).Replace(text, match => match.Groups["comment"].Success ? " " : " _ ");
+    /// <summary>
+    /// Returns the text without its comments, and with an underscore in place of each string. A quoted name loses its quotes, and
+    /// begins with an underscore, so that it is never a keyword.
+    /// </summary>
+    public static string CodeOf(string text, bool hasBackslashEscapes) => (hasBackslashEscapes ? QuotedWithBackslashes() : Quoted())
+        .Replace(text, match => match.ValueSpan[0] switch
+        {
+            '-' or '/' or '#' => " ",
+            '"' or '`' or '[' => $" _{NameOf(match.Value)} ",
+            _ => " _ ",
+        });
 
-    /// <summary>Returns the first table of each INSERT, REPLACE, UPDATE and DELETE of MySQL, without its schema.</summary>
-    public static IEnumerable<string> TargetsOf(string text) => Target().Matches(text).Select(match => match.Groups["table"].Value);
+    public static string[] StatementsOf(string code) =>
+        code.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    /// <summary>Returns the form in which this class reports a name. Compare it without case.</summary>
+    public static string NameOf(string name) => NoLetter().Replace(name, "_").Trim('_');
+
+    /// <summary>Returns the first table of each statement that changes rows, without its schema.</summary>
+    public static IEnumerable<string> TargetsOf(string code) => Target().Matches(code).Select(each => NameOf(each.Groups["table"].Value));
+
+    /// <summary>Returns the tables that a query reads, and some of its columns.</summary>
+    public static IEnumerable<string> SourcesOf(string code) => Source().Matches(code).Select(each => NameOf(each.Groups["table"].Value));
+
+    public static IEnumerable<string> WordsOf(string code) => Word().Matches(code).Select(word => NameOf(word.Value));
+
+    /// <summary>Returns the start of a command for a message. Its strings and comments may be secret, and are left out.</summary>
+    public static string Quote(string code)
+    {
+        string line = Placeholder().Replace(code, each => each.Groups[1].Value is "" ? "'…'" : each.Groups[1].Value);
+        line = Spaces().Replace(line, " ").Trim();
+        return $"\"{(line.Length > MaxQuoted ? $"{line[..MaxQuoted]}…" : line)}\"";
+    }
 
     /// <summary>Comments, strings and quoted names. One that never ends takes the rest, so the time stays linear.</summary>
     [GeneratedRegex(
         """
-        (?<comment> --[^\n]* | /\*.*?(\*/|\z)) | \b[Ee]'(?>[^'\\]+|\\.|'')*'? | '[^']*'? | "[^"]*"? | `[^`]*`? | \[\w+\]
+        (--[^\n]* | /\*.*?(\*/|\z)) | \b[Ee]'(?>[^'\\]+|\\.|'')*'? | '[^']*'? | "[^"]*"? | `[^`]*`? | \[\w+\]
         | (?<!\w)(?<tag>\$\w*\$) .*? (\k<tag>|\z)
         """,
         RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]
@@ -29,7 +58,7 @@ internal static partial class StatementText
 
     /// <summary>These databases also have comments after a hash, and execute those that begin with an exclamation mark.</summary>
     [GeneratedRegex(
-        """(?<comment> (--(?=\s)|\#)[^\n]* | /\*(?!M?!).*?(\*/|\z)) | '(?>[^'\\]+|\\.)*'? | "(?>[^"\\]+|\\.)*"? | `[^`]*`?""",
+        """((--(?=\s)|\#)[^\n]* | /\*(?!M?!).*?(\*/|\z)) | '(?>[^'\\]+|\\.)*'? | "(?>[^"\\]+|\\.)*"? | `[^`]*`?""",
         RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex QuotedWithBackslashes();
 
@@ -47,10 +76,26 @@ internal static partial class StatementText
     private static partial Regex NestedWrite();
 
     [GeneratedRegex(
-        """
-        \b(INSERT | REPLACE | UPDATE(?<!\bKEY\s+UPDATE) | DELETE(\s+\S+\s+FROM)?) \s+
-        ((LOW_PRIORITY|HIGH_PRIORITY|DELAYED|QUICK|IGNORE|INTO|FROM)\s+)* ((`[^`]+`|\w+)\.)? (`(?<table>[^`]+)` | "?(?<table>[\w$]+))
+        $"""
+        \b(INSERT | REPLACE | MERGE | TRUNCATE | COPY | UPDATE(?<!\b(KEY|FOR|DO)\s+UPDATE) | DELETE(\s+\S+\s+FROM)?
+        | MATERIALIZED\s+VIEW) \s+
+        ((LOW_PRIORITY|HIGH_PRIORITY|DELAYED|QUICK|IGNORE|INTO|FROM|TABLE|CONCURRENTLY|OR\s+\w+)\s+)* {Table}
         """,
         Keywords | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Target();
+
+    [GeneratedRegex($@"(\b(FROM|JOIN|STRAIGHT_JOIN|TABLE|COPY)\b|,) [\s(]* (?={Table})", Keywords | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex Source();
+
+    [GeneratedRegex(@"\w+")]
+    private static partial Regex Word();
+
+    [GeneratedRegex(@"\W")]
+    private static partial Regex NoLetter();
+
+    [GeneratedRegex(@"(?<= )_(\w*)(?= )")]
+    private static partial Regex Placeholder();
+
+    [GeneratedRegex(@"[\s\p{C}]+")]
+    private static partial Regex Spaces();
 }

@@ -11,17 +11,29 @@ internal static partial class TransactionStatements
     /// <summary>The start of a statement, also in one of MySQL's executable comments.</summary>
     private const string Start = @"(^|;)\s*(/\*M?!\d*\s*)?";
 
-    /// <summary>
-    /// Whether the text begins a transaction, and does not end it. The command's own fenced transaction would end this one at once, so a
-    /// later ROLLBACK would undo nothing.
-    /// </summary>
-    public static bool LeavesOpen(string code) => Begin().Matches(code) is [.., Match last] && !AnyEnd().IsMatch(code, last.Index);
+    /// <summary>Returns why a command cannot have a fenced transaction of its own, and what to do instead; null if it can.</summary>
+    public static string? FindUnfit(string code)
+    {
+        // The command's transaction would end this one at once, so a later ROLLBACK would undo nothing.
+        if (Begin().Matches(code) is [.., Match last] && !AnyEnd().IsMatch(code, last.Index))
+            return "a BEGIN without its end, because each fenced command commits by itself. Use BeginTransaction";
+        if (HasSavepoint(code) && !Begin().IsMatch(code)) return $"{StatementText.Quote(code)} by itself. Use BeginTransaction";
+        // SQLite ignores this pragma in a transaction, so the rest of the text would cascade its deletions.
+        if (ForeignKeysOff().IsMatch(code))
+            return "PRAGMA foreign_keys in a fenced transaction. Open the connection, and send it as a command of its own";
+        if (LockTables().IsMatch(code)) return "LOCK TABLES, which locks out the fence. Use BeginTransaction, and SELECT with FOR UPDATE";
+        return Diagnostics().IsMatch(code)
+            ? $"{StatementText.Quote(code)} by itself, because it would report on the fence's statements. Send it in one command with "
+                + "its statement, or run both after BeginTransaction"
+            : null;
+    }
 
-    /// <summary>
-    /// Whether the text switches SQLite's foreign keys off. SQLite ignores this pragma in a transaction, so the rest of the text would
-    /// cascade its deletions.
-    /// </summary>
-    public static bool TurnsOffForeignKeys(string code) => ForeignKeysOff().IsMatch(code);
+    public static bool HasSavepoint(string code) => Savepoint().IsMatch(code);
+
+    public static bool CallsProcedure(string code) => Call().IsMatch(code);
+
+    /// <summary>Whether the first statement asks its session about an earlier command.</summary>
+    public static bool AsksAboutLastCommand(string code) => Diagnostics().IsMatch(code) || LastInsertion().IsMatch(code);
 
     /// <summary>Returns the first statement that begins or ends a transaction, or null.</summary>
     public static string? FindControl(string code)
@@ -34,11 +46,6 @@ internal static partial class TransactionStatements
 
     /// <summary>Returns the first statement before which MariaDB and MySQL commit, or null. It misses those in procedures.</summary>
     public static string? FindImplicitCommit(string code) => VerbOf(ImplicitCommit().Match(code));
-
-    /// <summary>Returns the first word, in capitals, and the name of a command that is one statement about a savepoint.</summary>
-    public static (string Verb, string Name)? FindSavepoint(string text) => Savepoint().Match(text) is { Success: true } statement
-        ? (VerbOf(statement)!.ToUpperInvariant(), statement.Groups["name"].Value)
-        : null;
 
     private static string? VerbOf(Match statement) => statement.Success ? statement.Groups["verb"].Value : null;
 
@@ -53,10 +60,25 @@ internal static partial class TransactionStatements
     [GeneratedRegex($@"{Start}(?<verb>COMMIT|ABORT|END|ROLLBACK(?!(\s+\w+)?\s+TO\b))\b", Sql)]
     private static partial Regex End();
 
-    [GeneratedRegex(
-        """^\s* ((?<verb>SAVEPOINT) | ((?<verb>ROLLBACK)\s+TO | (?<verb>RELEASE))(\s+SAVEPOINT)?) \s+ (?<name>[^;]+?) [\s;]*\z""",
-        Sql)]
+    [GeneratedRegex($@"{Start}(SAVEPOINT | RELEASE | ROLLBACK(\s+\w+)?\s+TO)\b", Sql)]
     private static partial Regex Savepoint();
+
+    [GeneratedRegex($@"{Start}CALL\b", Sql)]
+    private static partial Regex Call();
+
+    [GeneratedRegex($@"{Start}LOCK\s+TABLES?\b[^;]*\b(READ|WRITE)\b", Sql)]
+    private static partial Regex LockTables();
+
+    [GeneratedRegex(
+        """
+        ^[^;]*(\b(ROW_COUNT|FOUND_ROWS)\s*\(\s*\) | @@(session\.)?(warning|error)_count\b)
+        | ^\s*(SHOW\s+(COUNT\(\*\)\s+)?(WARNINGS|ERRORS) | GET\s+(CURRENT\s+)?DIAGNOSTICS)\b
+        """,
+        Sql)]
+    private static partial Regex Diagnostics();
+
+    [GeneratedRegex(@"^[^;]*\b(LAST_INSERT_ID|last_insert_rowid|changes|lastval)\s*\(\s*\)", Sql)]
+    private static partial Regex LastInsertion();
 
     /// <summary>SQL Server needs no separator between statements.</summary>
     [GeneratedRegex(@"\b(COMMIT(?<!\bON\s+COMMIT)|ROLLBACK|ABORT)\b | ;\s*END\b | \bautocommit\s*=\s*(1|ON)\b", Sql)]

@@ -59,6 +59,8 @@ internal sealed class MySqlProvider : SqlProvider
 
     public override bool CatalogTakesSnapshot => true;
 
+    public override Delegate? FindInitializer(DbConnection connection) => MySqlSession.FindInitializer(connection);
+
     public override string Activities => "MySqlConnector";
 
     /// <remarks>It cancels a command, and ends a <c>TransactionScope</c>, with commands that only the stack reveals in time.</remarks>

@@ -66,6 +66,9 @@ internal sealed class MySqlSession
             && hasStatus.Invoke(session, [Enum.ToObject(flags, InTransaction)]) is true;
     }
 
+    public static Delegate? FindInitializer(DbConnection connection) =>
+        connection.GetType().GetProperty("ConnectionOpenedCallback", Internal)?.GetValue(connection) as Delegate;
+
     /// <summary>A transaction of Oracle's driver keeps its connection after its end. If in doubt, the result is false.</summary>
     public static bool HasOraclesEnded(DbTransaction transaction) => Read(transaction, "open") is false;
 

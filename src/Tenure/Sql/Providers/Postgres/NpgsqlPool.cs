@@ -60,6 +60,9 @@ internal static class NpgsqlPool
         return () => ClearCounter?.SetValue(session, usual);
     }
 
+    public static Delegate? FindInitializer(DbConnection connection) =>
+        PoolsOf(connection) is [var pool, ..] ? Read(pool, "ConnectionInitializerAsync") as Delegate : null;
+
     public static bool Resets(DbConnection connection) => Read(connection, "Settings") is DbConnectionStringBuilder settings
         && settings["No Reset On Close"] is false;
 

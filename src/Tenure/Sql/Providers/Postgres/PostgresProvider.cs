@@ -21,6 +21,10 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override bool HasElectionSchema => true;
 
+    public override bool HasLocalSettings => true;
+
+    public override bool CommitsEachStatement => false;
+
     public override string SessionIdentity => "SELECT concat_ws(' ', current_database(), current_user, current_setting('search_path'))";
 
     public override ServerStatements Server => new PostgresServerStatements();
@@ -157,6 +161,8 @@ internal sealed class PostgresProvider : SqlProvider
     public override Action? ExcludeFromPool(DbConnection connection) => NpgsqlPool.Exclude(connection);
 
     public override bool UnmarksWhenLending(DbConnection connection) => NpgsqlPool.Resets(connection);
+
+    public override Delegate? FindInitializer(DbConnection connection) => NpgsqlPool.FindInitializer(connection);
 
     public override string Activities => "Npgsql";
 

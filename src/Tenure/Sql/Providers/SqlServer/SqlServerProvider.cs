@@ -20,6 +20,9 @@ internal sealed class SqlServerProvider : SqlProvider
 
     public override bool IsExperimental => true;
 
+    /// <remarks>They do, but its savepoints have another syntax, so a failed command is rolled back as a whole.</remarks>
+    public override bool CommitsEachStatement => false;
+
     public override bool IgnoresEndedTransaction => true;
 
     public override bool IgnoresCase => true;
