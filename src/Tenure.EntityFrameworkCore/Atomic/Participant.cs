@@ -49,7 +49,7 @@ internal sealed class Participant(IRelationalConnection holder, ContextState sta
 
         if (holder.CurrentTransaction is not null) throw atomic.Refuse("use a context that has an earlier transaction");
         Participants all = leader.Effect!.Features.Get<Participants>();
-        WorkConnection wrapper = own as WorkConnection ?? atomic.Wrap(own);
+        WorkConnection wrapper = own as WorkConnection ?? (leader.State.Shared?.Driver == own ? leader.State.Shared : atomic.Wrap(own));
         string setup = ConnectionFence.SessionSetupOf(context!);
         if (setup != "" && setup != all.Setup && wrapper.Atomic is not null)
             throw atomic.Refuse($"use a {context!.GetType().DisplayName()} whose session {setup} prepares, unlike that of its own context");

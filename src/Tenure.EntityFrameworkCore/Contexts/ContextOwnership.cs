@@ -14,14 +14,14 @@ internal static class ContextOwnership
     {
         IEnumerable<IInterceptor> interceptors = options.FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
         using IDisposable? entry = interceptors.OfType<OptionsOwner>().LastOrDefault()?.Claim(options)?.Enter();
-        if (OnCreated(context, context.ContextId) is null) return;
+        if (OnCreated(context, context.ContextId) is not { } state) return;
         if (options.Extensions.OfType<RelationalOptionsExtension>().FirstOrDefault() is not { Connection: { } connection } relational)
             return;
 
         // A provider prepares only a connection of its own driver.
         if (connection is WorkConnection shared)
         {
-            connection = shared.Driver;
+            (connection, state.Shared) = (shared.Driver, shared);
             DbContextOptionsBuilder unwrapped = new(options);
             ((IDbContextOptionsBuilderInfrastructure)unwrapped).AddOrUpdateExtension(relational.WithConnection(connection));
             EntityFrameworkInternals.ReplaceOptions(context, unwrapped.Options);

@@ -79,6 +79,9 @@ internal sealed class ContextState
     /// <summary>Whether <c>ExecuteUnfencedAsync</c> is running.</summary>
     public bool IsUnfenced { get; set; }
 
+    /// <summary>The container's connection, if the context's options had that.</summary>
+    public WorkConnection? Shared { get; set; }
+
     /// <summary>Null unless an atomic run is using it.</summary>
     public Participant? Participant { get; set; }
 

@@ -12,12 +12,14 @@ internal sealed partial class LeaderContext
 
     public VisitedDatabases Visited => fences.VisitedBy(run.Leadership);
 
-    public bool NeedsRaise(DbConnection connection) =>
-        (state.MayHaveChangedSchema || !Visited.Contains(connection))
+    /// <param name="connection">It is open.</param>
+    /// <param name="onlyReads">Whether Tenure will see each write, which creates the missing tables by itself.</param>
+    public bool NeedsRaise(DbConnection connection, bool onlyReads) =>
+        (state.MayHaveChangedSchema || !Visited.Contains(connection, onlyReads))
         && !IsInFencedTransaction(connection)
         && run.Leadership.Left > TimeSpan.Zero;
 
-    public async Task RaiseAsync(DbConnection connection, CancellationToken cancellationToken)
+    public async Task RaiseAsync(DbConnection connection, bool onlyReads, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         bool isInTransaction = context.Database.CurrentTransaction is not null || state.CommandTransaction is not null
@@ -36,7 +38,7 @@ internal sealed partial class LeaderContext
             }
         }
 
-        if (connection is ICloneable original && !Visited.Contains(connection) && !fence.HasRaised(connection, Token))
+        if (connection is ICloneable original && !Visited.Contains(connection, onlyReads) && !fence.HasRaised(connection, Token))
         {
             // A raise would commit the application's transaction. SQLite has no clones, but a transaction there excludes other writers.
             using TransactionScope none = new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
@@ -49,10 +51,10 @@ internal sealed partial class LeaderContext
         {
             // If the same connection string leads elsewhere this time, the atomic run's transaction finds that before any read.
             bool isRaised = state.IsOpeningAtomic && fence.HasRaised(through, Token) && !ConnectionFence.HasSessionSetup(context);
-            bool hasFence = isRaised || await fence.TryRaiseAsync(through, Token, cancellationToken);
+            bool hasFence = isRaised || await fence.TryRaiseAsync(through, Token, createsTables: !onlyReads, cancellationToken);
             if (hasFence && GuardMonitor.Of(fence) is { } monitor)
                 await monitor.VisitAsync(context, through, state.MayHaveChangedSchema, cancellationToken);
-            Visited.Add(connection, hasFence);
+            Visited.Add(connection, hasFence, onlyReads);
         }
     }
 
@@ -60,7 +62,8 @@ internal sealed partial class LeaderContext
     /// <inheritdoc cref="SessionFence.AddAsync"/>
     public Task FenceSessionAsync(DbConnection connection, bool willRemove, CancellationToken cancellationToken)
     {
-        bool mayHaveFence = Visited.HasFence(connection) || fence.HasRaised(connection, Token) || run.Leadership.Left <= TimeSpan.Zero;
+        bool mayHaveFence = Visited.HasFence(connection) || fence.HasRaised(connection, Token) || run.Leadership.Left <= TimeSpan.Zero
+            || Providers.Find(context) is { Server: null };
         bool isEnlisted = _isInScope && Providers.Find(context)?.Enlists != false;
         if (!mayHaveFence || isEnlisted || IsInFencedTransaction(connection)) return Task.CompletedTask;
         OnMarking();

@@ -70,7 +70,8 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         LeaderContext? leader = fences.Find(eventData.Context);
         if (WriteCheck.For(command, eventData, leader) is { } check) Synchronously.Run(() => check.RunAsync(default));
         if (leader is null) return result;
-        if (leader.NeedsRaise(command.Connection!)) Synchronously.Run(() => leader.RaiseAsync(command.Connection!, CancellationToken.None));
+        if (leader.NeedsRaise(command.Connection!, onlyReads: true))
+            Synchronously.Run(() => leader.RaiseAsync(command.Connection!, onlyReads: true, CancellationToken.None));
         if (leader.State.Begun?.FindRestart(leader, command, eventData) is { } restart) Synchronously.Run(restart);
         if (!NeedsCheck(leader, command, eventData)) return result;
         // A TransactionScope may belong to this thread alone.
@@ -85,7 +86,8 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         LeaderContext? leader = fences.Find(eventData.Context);
         if (WriteCheck.For(command, eventData, leader) is { } check) await check.RunAsync(cancellationToken);
         if (leader is null) return result;
-        if (leader.NeedsRaise(command.Connection!)) await leader.RaiseAsync(command.Connection!, cancellationToken);
+        if (leader.NeedsRaise(command.Connection!, onlyReads: true))
+            await leader.RaiseAsync(command.Connection!, onlyReads: true, cancellationToken);
         if (leader.State.Begun?.FindRestart(leader, command, eventData) is { } restart) await restart();
         if (NeedsCheck(leader, command, eventData)) await CheckAsync(leader, command, eventData, leader.IsEnlisted, cancellationToken);
         return result;
@@ -141,7 +143,8 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         IsolationLevel level = CommandTransaction.LevelOf(connection, code);
         DbTransaction own = await leader.BeginAsync(connection, level, TransactionKind.Implicit, cancellationToken);
         leader.State.CommandTransaction = new(own, connection) { MayEndItself = Writes.MayEndTransaction(command, eventData) };
-        await leader.State.CommandTransaction.AdmitAsync(command, leader.Fence.Row(connection, leader.Token).Provider, code);
+        bool returnsRows = eventData.ExecuteMethod == DbCommandMethod.ExecuteReader;
+        await leader.State.CommandTransaction.AdmitAsync(command, leader.Fence.Row(connection, leader.Token).Table, code, returnsRows);
     }
 
     private static T Commit<T>(CommandEventData eventData, T result)

@@ -104,7 +104,8 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         state.IsKeptOpen |= !isForFencedTransaction && !EntityFrameworkInternals.IsExecuting(context!);
         state.IsOpening = false;
         state.MayHaveChangedSchema = false;
-        bool needsRaise = leader.NeedsRaise(connection);
+        bool onlyReads = !state.IsKeptOpen && !isForFencedTransaction && !EntityFrameworkInternals.IsSaving(context!);
+        bool needsRaise = leader.NeedsRaise(connection, onlyReads);
         state.MayHaveChangedSchema = !needsRaise && HasSessionSetup(context!);
         // SQLite lets Dapper write while a query of the context is open, and its fence costs no round trip.
         bool needsFence = state.IsKeptOpen || Providers.Find(context!) is { Server: null };
@@ -115,7 +116,7 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
             CallerContext.Leave();
             try
             {
-                if (needsRaise) await leader.RaiseAsync(connection, cancellationToken);
+                if (needsRaise) await leader.RaiseAsync(connection, onlyReads, cancellationToken);
                 state.MayHaveChangedSchema = HasSessionSetup(context!);
                 if (needsFence) await leader.FenceSessionAsync(connection, willRemove: true, cancellationToken);
             }
@@ -142,10 +143,10 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
 
         if (leader.State.IsOpening || !provider.AllowsAsyncInOpenEvent) return;
         // This event has to block, so it does not repeat the host's raise.
-        bool needsRaise = !leader.Fence.HasRaised(connection, leader.Token) && leader.NeedsRaise(connection);
+        bool needsRaise = !leader.Fence.HasRaised(connection, leader.Token) && leader.NeedsRaise(connection, onlyReads: false);
         try
         {
-            if (needsRaise) Synchronously.Run(() => leader.RaiseAsync(connection, CancellationToken.None));
+            if (needsRaise) Synchronously.Run(() => leader.RaiseAsync(connection, onlyReads: false, CancellationToken.None));
             if (FencedConnection.Find(connection)?.IsOpeningFenced != true)
                 Synchronously.Run(() => leader.FenceSessionAsync(connection, willRemove: false, CancellationToken.None));
         }

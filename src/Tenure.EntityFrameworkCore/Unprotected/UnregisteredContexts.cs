@@ -64,7 +64,7 @@ internal sealed class UnregisteredContexts : IObserver<DiagnosticListener>, IObs
         {
             // In a tenant's own database, this may be the leadership's first connection.
             if (!fence.HasRaised(connection, token))
-                Synchronously.Run(() => fence.TryRaiseAsync(connection, token, CancellationToken.None));
+                Synchronously.Run(() => fence.TryRaiseAsync(connection, token, createsTables: true, CancellationToken.None));
             Synchronously.Run(() => SessionFence.AddAsync(
                 fence.Row(connection, token), run, () => Caller?.Token == token, willRemove: false, CancellationToken.None));
         }

@@ -328,7 +328,11 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
     {
         await using AtomicHost host = new(Database);
 
-        await AssertRefusedAsync(host, "another database or search path", job => WriteWithAsync(job, "Search Path=acme,public"));
+        await AssertRefusedAsync(host, "another database or search path", job => job.PublishAsync(handler =>
+        {
+            handler.Shop.Database.SetConnectionString($"{Database.Connect().ConnectionString};Search Path=acme,public");
+            return handler.Shop.AddOrderAsync("other");
+        }));
     }
 
     [SkippableFact]

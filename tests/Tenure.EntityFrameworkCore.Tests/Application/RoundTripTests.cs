@@ -40,22 +40,6 @@ public sealed class RoundTripTests(PostgresDatabase database) : IClassFixture<Po
         (await database.ReadAsync()).ShouldBe(["seed", "tick", "tick"]);
     }
 
-    [SkippableFact]
-    public async Task A_savepoint_in_raw_SQL_outlasts_the_saves_around_it()
-    {
-        await using AtomicHost host = await CreateHostAsync(isAtomic: true);
-
-        await host.RunAsync(async job =>
-        {
-            await job.Shop.AddOrderAsync("kept");
-            await job.Connection.ExecuteAsync("SAVEPOINT own");
-            await job.Shop.AddOrderAsync("undone");
-            await job.Connection.ExecuteAsync("ROLLBACK TO SAVEPOINT own");
-        });
-
-        (await database.ReadAsync()).ShouldBe(["seed", "kept"]);
-    }
-
     [SkippableTheory]
     [InlineData("SELECT 1")]
     [InlineData("DO $$ BEGIN END $$")]

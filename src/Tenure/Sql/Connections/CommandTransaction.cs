@@ -14,7 +14,7 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
     public DbTransaction Inner => transaction;
 
     /// <summary>Whether the command's own SQL may commit or roll back.</summary>
-    public bool MayEndItself { get; init; }
+    public bool MayEndItself { get; set; }
 
     /// <summary>Follows the commit or the rollback.</summary>
     public Func<Task>? OnEndedAsync { get; init; }
@@ -31,16 +31,30 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
         + "Run it inside Leadership.Suppress(), where it is not fenced.",
         cause);
 
-    /// <summary>Puts the command into this transaction.</summary>
-    public async Task AdmitAsync(DbCommand command, SqlProvider provider, string code)
+    /// <summary>Puts the command into this transaction, and lets its statements commit when they would without it.</summary>
+    /// <param name="command">It is about to run.</param>
+    /// <param name="table">The fence's table.</param>
+    /// <param name="code">Its text as from <see cref="StatementText.CodeOf"/>, if the application has written it.</param>
+    /// <param name="returnsRows">Whether the application gets a reader.</param>
+    public async Task AdmitAsync(DbCommand command, FenceTable table, string code, bool returnsRows)
     {
         CallerContext.Leave();
         command.Transaction = transaction;
-        bool hasSeveral = command.CommandType != CommandType.Text || TransactionStatements.CallsProcedure(code)
-            || command.CommandText.AsSpan().TrimEnd("; \r\n").Contains(';');
-        if (!provider.CommitsEachStatement || !hasSeveral || MayEndItself) return;
+        if (MayEndItself) return;
+        bool isProcedure = command.CommandType != CommandType.Text || TransactionStatements.CallsProcedure(code);
+        bool hasSeveral = isProcedure || command.CommandText.AsSpan().TrimEnd("; \r\n").Contains(';');
+        // A loop over the claimed rows would otherwise hold their locks, and a crash in it would undo the claim.
+        if (returnsRows && !isProcedure && table.CommitAfterEffect is { } commit && command.Parameters is not [{ ParameterName: "" }, ..]
+            && StatementText.Writes(code))
+        {
+            command.CommandText += code.TrimEnd().EndsWith(';') ? $"\n{commit}" : $"\n;{commit}";
+            MayEndItself = true;
+        }
+
+        // On SQLite, even one statement can keep some of its rows.
+        if (!table.Provider.CommitsEachStatement || !(hasSeveral || table.Provider.Server is null)) return;
         // A procedure may begin a transaction of its own, which must not commit after an error. That removes this savepoint.
-        // If this fails, so does the command.
+        // If the connection is lost here, the command reports that.
         await ((Task)connection.ReadValueAsync(Savepoint, transaction, CancellationToken.None)).SuppressThrowing();
         _keepsEarlierStatements = true;
     }

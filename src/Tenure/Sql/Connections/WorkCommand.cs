@@ -128,7 +128,8 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
         try
         {
             InlineCheck? inline = execute is Func<CommandBehavior, Task<int>> count ? new(() => count(behavior)) : null;
-            own = await owner.PrepareAsync(new(_driver, Transaction, isInScope, inline, closes), cancellationToken);
+            Execution call = new(_driver, Transaction, isInScope, inline, closes, ReturnsRows: typeof(T) == typeof(DbDataReader));
+            own = await owner.PrepareAsync(call, cancellationToken);
             if (inline?.Changed is T changed) return changed;
             if (atomic is not null) RunFlow.Exempt();
             _batch = BatchIfNeeded();
@@ -162,4 +163,6 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
 /// <param name="IsInScope">Whether the application's thread has a <c>TransactionScope</c>.</param>
 /// <param name="Inline">May run the command at once; null if the caller needs its rows.</param>
 /// <param name="Closes">Whether its end closes the connection.</param>
-internal readonly record struct Execution(DbCommand Command, DbTransaction? Transaction, bool IsInScope, InlineCheck? Inline, bool Closes);
+/// <param name="ReturnsRows">Whether the application gets a reader.</param>
+internal readonly record struct Execution(
+    DbCommand Command, DbTransaction? Transaction, bool IsInScope, InlineCheck? Inline, bool Closes, bool ReturnsRows);

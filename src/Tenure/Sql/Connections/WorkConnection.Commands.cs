@@ -32,6 +32,7 @@ internal partial class WorkConnection
         bool writes = command.CommandType != CommandType.Text || StatementText.Writes(code);
         if (atomic is not null)
         {
+            if (!AppearsOpen) throw atomic.Refuse("run a command on a closed connection", fix: "open it first.");
             if (call.IsInScope) throw atomic.Refuse("use a TransactionScope");
             if (foreign is not null && (call.Transaction as NestedTransaction)?.Owner != Driver) throw atomic.RefuseForeign(foreign);
             await atomic.EnterAsync(command, code, this, writes);
@@ -48,7 +49,8 @@ internal partial class WorkConnection
         if (_transaction is OwnTransaction { HasEnded: false, IsFenced: true })
             throw CannotRun($"a command after its transaction has lost its connection. {UseMethods}");
         command.Transaction = _transaction is { HasEnded: false } unfenced ? unfenced.Driver : foreign;
-        if (SessionStatements.ChangesNoData(code)) return null;
+        // The driver has the better message for a closed connection.
+        if (SessionStatements.ChangesNoData(code) || Driver.State == ConnectionState.Closed) return null;
         bool isEnlisted = call.IsInScope && provider.Enlists;
         bool isInTransaction = isEnlisted || command.Transaction is not null;
         if (!isInTransaction && TransactionStatements.FindUnfit(code) is { } unfit) throw CannotRun(unfit);
@@ -59,7 +61,7 @@ internal partial class WorkConnection
             return null;
         }
 
-        if (!isInTransaction) return await BeginCommandAsync(call, code, run, provider, cancellationToken);
+        if (!isInTransaction) return await BeginCommandAsync(call, code, run, cancellationToken);
         if (TransactionStatements.FindControl(code) is { } control) throw CannotRun($"{control} in a transaction. {UseMethods}");
         if (command.Transaction is { } begun)
         {
@@ -102,7 +104,7 @@ internal partial class WorkConnection
 
     /// <summary>Returns null if the command has run together with its check.</summary>
     private async Task<CommandTransaction?> BeginCommandAsync(
-        Execution call, string code, RunContext run, SqlProvider provider, CancellationToken cancellationToken)
+        Execution call, string code, RunContext run, CancellationToken cancellationToken)
     {
         if (call.Inline is not null && await call.Inline.TryRunAsync(FenceOf(run), call.Command, code, run.Token)) return null;
         DbTransaction begun = await BeginAsync(run, CommandTransaction.LevelOf(Driver, code), TransactionKind.Implicit, cancellationToken);
@@ -115,7 +117,7 @@ internal partial class WorkConnection
                 if (call.Closes) await CloseAsync();
             },
         };
-        await own.AdmitAsync(call.Command, provider, code);
+        await own.AdmitAsync(call.Command, FenceOf(run).Row(Driver, run.Token).Table, code, call.ReturnsRows);
         return own;
     }
 }

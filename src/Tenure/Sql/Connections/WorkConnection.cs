@@ -96,6 +96,8 @@ internal partial class WorkConnection : DbConnection
     public override ConnectionState State =>
         Atomic is null ? Driver.State : AppearsOpen ? ConnectionState.Open : ConnectionState.Closed;
 
+    protected override DbProviderFactory? DbProviderFactory => DbProviderFactories.GetFactory(Driver);
+
     public RunContext? Run => _origin.Find(FencesConnections);
 
     public static WorkConnection Over(DbConnection driver, RunOrigin origin) => driver.GetType().Name switch
@@ -223,10 +225,19 @@ internal partial class WorkConnection : DbConnection
         _handlers(this, isOpen ? new(ConnectionState.Closed, ConnectionState.Open) : new(ConnectionState.Open, ConnectionState.Closed));
     }
 
-    private Task<DbTransaction> BeginAsync(RunContext run, IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken)
+    private async Task<DbTransaction> BeginAsync(
+        RunContext run, IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken)
     {
         run.ThrowIfOver("The DbConnection cannot begin a transaction");
-        return FenceOf(run).BeginAndWatchAsync(Driver, run.Token, level, kind, isHeld: () => Run == run, cancellationToken);
+        try
+        {
+            return await FenceOf(run).BeginAndWatchAsync(Driver, run.Token, level, kind, isHeld: () => Run == run, cancellationToken);
+        }
+        catch (InvalidOperationException objection) when (
+            kind == TransactionKind.Implicit && objection.Message.Contains("nested", StringComparison.Ordinal))
+        {
+            throw CannotRun($"a command in a transaction of the {Driver.GetType().Name} that the command does not name. {UseMethods}");
+        }
     }
 
     private Task OnEndedAsync(RunContext? run)

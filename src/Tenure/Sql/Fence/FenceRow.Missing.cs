@@ -14,7 +14,7 @@ internal sealed partial class FenceRow
     /// <summary>Returns null for a missing table, on a database where a failed read would abort the caller's transaction.</summary>
     public async Task<bool?> CannotRaiseAsync(CancellationToken cancellationToken)
     {
-        if (table.CannotRaise is not { } query) return false;
+        if (table.CannotRaise is not { } query) return Provider.IsReadOnly(connection);
         await using DbCommand command = Command(query);
         return await command.ExecuteScalarAsync(cancellationToken) is { } value and not DBNull ? Convert.ToBoolean(value, null) : null;
     }

@@ -28,8 +28,9 @@ public sealed partial class SqlFence
         CallerContext.Leave();
         FenceRow row = Row(query.Connection!, token, query.Transaction);
         if (HasRaised(row.Connection, token)) return false;
-        bool hasFence = await row.HasWritableTableAsync(cancellationToken)
-            && (isInTransaction || await TryRaiseAsync(row.Connection, token, cancellationToken));
+        bool hasFence = await (isInTransaction
+            ? row.HasWritableTableAsync(cancellationToken)
+            : TryRaiseAsync(row.Connection, token, createsTables: false, cancellationToken));
         if (hasFence) return false;
         string[] calls = [.. StoredFunctions.CallsIn(query.CommandText)];
         return calls is []
@@ -40,12 +41,14 @@ public sealed partial class SqlFence
     /// Raises the fence, unless the connection cannot write for the leader anyway: it leads to a read replica or to a database
     /// without the fence, or its user may only read. Returns false in these cases.
     /// </summary>
-    internal async Task<bool> TryRaiseAsync(DbConnection connection, FencingToken token, CancellationToken cancellationToken)
+    internal async Task<bool> TryRaiseAsync(
+        DbConnection connection, FencingToken token, bool createsTables, CancellationToken cancellationToken)
     {
         FenceRow row = Row(connection, token);
         try
         {
-            if (!HasRaised(connection, token))
+            if (!createsTables && !HasRaised(connection, token) && !await row.HasWritableTableAsync(cancellationToken)) return false;
+            if (createsTables && !HasRaised(connection, token))
             {
                 bool? cannotRaise = await row.CannotRaiseAsync(cancellationToken);
                 if (cannotRaise ?? !await row.TryCreateTablesAsync(cancellationToken)) return false;

@@ -16,9 +16,11 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
     private const string Fix = $"{Join} If the write may repeat, run it inside Leadership.Suppress().";
 
     private readonly Lock _gate = new();
-    private readonly List<Activity> _unread = [];
+    private readonly List<(Activity Command, int Written)> _unread = [];
     private readonly HashSet<string> _calls = new(StringComparer.OrdinalIgnoreCase);
-    private readonly HashSet<string> _written = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>For each table that the run has written, how many it had written before.</summary>
+    private readonly Dictionary<string, int> _written = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>A driver shows the database of a command only afterwards. An import reads tables with the names of its targets.</summary>
     private volatile bool _readsOtherDatabase;
@@ -35,7 +37,10 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
     /// <summary>Call it for each write in the run's transaction.</summary>
     public void OnJoinedWrite(string code)
     {
-        lock (_gate) _written.UnionWith(StatementText.TargetsOf(code));
+        lock (_gate)
+        {
+            foreach (string table in StatementText.TargetsOf(code)) _written.TryAdd(table, _written.Count);
+        }
     }
 
     /// <summary>Call it before a read on another connection that Tenure knows.</summary>
@@ -61,7 +66,7 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
     /// <summary>The driver adds the text after the activity's start.</summary>
     public void Watch(Activity command)
     {
-        lock (_gate) _unread.Add(command);
+        lock (_gate) _unread.Add((command, _written.Count));
     }
 
     /// <summary>Call it when the work has ended, with or without an error. It sets <see cref="HasWritten"/>.</summary>
@@ -97,10 +102,10 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
     {
         lock (_gate)
         {
-            foreach (Activity command in _unread.FindAll(each => hasEnded || each.IsStopped))
+            foreach ((Activity command, int written) in _unread.FindAll(each => hasEnded || each.Command.IsStopped))
             {
-                _unread.Remove(command);
-                Read(command);
+                _unread.Remove((command, written));
+                Read(command, written);
             }
         }
     }
@@ -109,16 +114,18 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
 
     private string CodeOf(string text) => StatementText.CodeOf(text, atomic.Provider.HasBackslashEscapes);
 
-    private InvalidOperationException? FindRefusalOfRead(string code)
+    /// <param name="code">The query.</param>
+    /// <param name="written">How many tables the run had written at its start.</param>
+    private InvalidOperationException? FindRefusalOfRead(string code, int written = int.MaxValue)
     {
         string? table;
-        lock (_gate) table = StatementText.SourcesOf(code).FirstOrDefault(_written.Contains);
+        lock (_gate) table = StatementText.SourcesOf(code).FirstOrDefault(each => _written.GetValueOrDefault(each, written) < written);
         return table is null ? null : atomic.Refuse(
             $"run {StatementText.Quote(code)} on a connection that is not in its transaction, and so misses its writes to {table}",
             fix: $"{Join} If the query needs none of these writes, run it inside Leadership.Suppress().");
     }
 
-    private void Read(Activity command)
+    private void Read(Activity command, int written)
     {
         if (command.OperationName == "Commit") return;
         // MySqlConnector shows no text of a batch or a procedure.
@@ -130,6 +137,6 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
             (HasWritten, _write) = (true, _write ?? (text is null ? null : StatementText.Quote(code)));
         else if ((command.GetTagItem("db.namespace") ?? command.GetTagItem("db.name")) is string name && name != atomic.Connection.Database)
             _readsOtherDatabase = true;
-        else FindRefusalOfRead(code);
+        else FindRefusalOfRead(code, written);
     }
 }

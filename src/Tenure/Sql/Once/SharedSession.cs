@@ -133,9 +133,11 @@ internal sealed class SharedSession(AtomicTransaction atomic)
 
     private void Apply(SessionChange change, WorkConnection user, NestedTransaction? transaction, DbCommand command, string statement)
     {
-        if (change.Kind == SessionChangeKind.Unknown || (change.Kind == SessionChangeKind.Transaction && transaction is null))
+        // Pomelo tests with USE whether its database exists.
+        if (change.Kind == SessionChangeKind.Database && change.Name == StatementText.NameOf(atomic.Connection.Database)) return;
+        if (change.Kind == SessionChangeKind.Transaction && transaction is not null) return;
+        if (change.Kind is SessionChangeKind.Database or SessionChangeKind.Transaction or SessionChangeKind.Unknown)
             throw atomic.Refuse($"run {StatementText.Quote(statement)}, which may change its session, or have no effect in its transaction");
-        if (change.Kind == SessionChangeKind.Transaction) return;
         _own.RemoveAll(each => !each.IsLive() || (each.User == user.Driver && each.Is(change.Name)));
         if (change.Kind == SessionChangeKind.Removal)
         {

@@ -56,6 +56,9 @@ internal abstract partial class SqlProvider
     /// <param name="clearsPools">The run may hold a lock in a session, and can no longer release it. So that session must end.</param>
     public virtual bool PrepareStop(bool clearsPools) => true;
 
+    /// <summary>Whether the connection string forbids all writes, on a database that has no query for that.</summary>
+    public virtual bool IsReadOnly(DbConnection connection) => false;
+
     /// <summary>Whether closing the connection deletes its database.</summary>
     public virtual bool IsTemporary(DbConnection connection) => false;
 

@@ -22,6 +22,9 @@ internal enum SessionChangeKind
     /// <summary>Sets the properties of the present transaction.</summary>
     Transaction,
 
+    /// <summary>Chooses the database with this name.</summary>
+    Database,
+
     Unknown,
 }
 
@@ -52,6 +55,7 @@ internal sealed partial record SessionChange(SessionChangeKind Kind, string Name
             .. Named(Setting(), ToDefault().IsMatch(statement) ? SessionChangeKind.Reset : SessionChangeKind.Setting),
         ];
         if (SetConfig().IsMatch(statement)) found.AddRange(Named(SetConfig(), SessionChangeKind.Setting, text));
+        found.AddRange(Named(Use(), SessionChangeKind.Database));
         return found is [] && !Ordinary().IsMatch(statement) ? [new(SessionChangeKind.Unknown, "", false)] : found;
 
         IEnumerable<SessionChange> Named(Regex pattern, SessionChangeKind kind, string? within = null) =>
@@ -128,6 +132,9 @@ internal sealed partial record SessionChange(SessionChangeKind Kind, string Name
     [GeneratedRegex(
         @"^(SET\s+CONSTRAINTS|PRAGMA)\b | \bON\s+COMMIT\s+DROP\b | ^(?=.*\bset_config\b)(?!.*,\s*false\s*\)).*,\s*true\s*\)", Sql)]
     private static partial Regex Local();
+
+    [GeneratedRegex(@"^USE\s+(?<name>\w+)\z", Sql)]
+    private static partial Regex Use();
 
     [GeneratedRegex(@"^SET\s+LOCAL\b", Sql)]
     private static partial Regex SetLocal();

@@ -25,7 +25,7 @@ internal static partial class SessionStatements
         """;
 
     private const string Maintenance = $"""
-        (VACUUM|REINDEX)\b(?![^;]*\bINTO\b)(?>[\w\s.,()]*)
+        (VACUUM|REINDEX)\b(?![^;]*\bINTO\b)(?>[\w\s.,()]*) | (ATTACH|DETACH)\b(?>[\w\s@]*)
         | PRAGMA\s+(\w+\.)?(foreign_keys|journal_mode|synchronous|temp_store|wal_checkpoint)(\s*=\s*{Value}|\s*\(\s*{Value}\s*\))?
         """;
 

@@ -93,7 +93,7 @@ internal static partial class StatementText
     [GeneratedRegex(@"\W")]
     private static partial Regex NoLetter();
 
-    [GeneratedRegex(@"(?<= )_(\w*)(?= )")]
+    [GeneratedRegex(@"(?<!\S)_(\w*)(?!\S)")]
     private static partial Regex Placeholder();
 
     [GeneratedRegex(@"[\s\p{C}]+")]

@@ -22,7 +22,7 @@ internal static partial class TransactionStatements
         if (ForeignKeysOff().IsMatch(code))
             return "PRAGMA foreign_keys in a fenced transaction. Open the connection, and send it as a command of its own";
         if (LockTables().IsMatch(code)) return "LOCK TABLES, which locks out the fence. Use BeginTransaction, and SELECT with FOR UPDATE";
-        return Diagnostics().IsMatch(code)
+        return Diagnostics().IsMatch(code) || (Changes().IsMatch(code) && StatementText.Writes(code))
             ? $"{StatementText.Quote(code)} by itself, because it would report on the fence's statements. Send it in one command with "
                 + "its statement, or run both after BeginTransaction"
             : null;
@@ -77,7 +77,11 @@ internal static partial class TransactionStatements
         Sql)]
     private static partial Regex Diagnostics();
 
-    [GeneratedRegex(@"^[^;]*\b(LAST_INSERT_ID|last_insert_rowid|changes|lastval)\s*\(\s*\)", Sql)]
+    /// <summary>On SQLite, only a write gets a fenced transaction.</summary>
+    [GeneratedRegex(@"^[^;]*\bchanges\s*\(\s*\)", Sql)]
+    private static partial Regex Changes();
+
+    [GeneratedRegex(@"^[^;]*\b(LAST_INSERT_ID|last_insert_rowid|(total_)?changes|lastval)\s*\(\s*\)", Sql)]
     private static partial Regex LastInsertion();
 
     /// <summary>SQL Server needs no separator between statements.</summary>

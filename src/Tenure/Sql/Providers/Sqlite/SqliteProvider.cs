@@ -94,6 +94,10 @@ internal sealed class SqliteProvider : SqlProvider
     public override string ServerOf(DbConnection connection) =>
         IsTemporary(connection) ? "" : Path.GetFullPath(connection.DataSource);
 
+    public override bool IsReadOnly(DbConnection connection) =>
+        new DbConnectionStringBuilder { ConnectionString = connection.ConnectionString }.TryGetValue("Mode", out object? mode)
+        && "ReadOnly".Equals(mode as string, StringComparison.OrdinalIgnoreCase);
+
     public override bool IsTemporary(DbConnection connection) => connection.DataSource is "" or ":memory:";
 
     /// <remarks>The copy neither creates a file that was deleted, nor keeps one open.</remarks>
