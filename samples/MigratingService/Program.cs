@@ -15,7 +15,11 @@ builder.Services.Configure<Tenure.LeaderElectionOptions>("catalog", builder.Conf
 
 builder.Services.AddTenure<Catalog>("catalog")
     .MigrateAtStartup()
-    .SeedAtStartup<Catalog>("seed", version: "1", async (db, token) => await db.Products.AddAsync(new Product { Name = "tea" }, token));
+    .SeedAtStartup<Catalog>("seed", version: "1", async (db, token) =>
+    {
+        db.Products.Add(new Product { Name = "tea" });
+        await db.SaveChangesAsync(token);
+    });
 
 await using WebApplication app = builder.Build();
 app.MapGet("/products", (Catalog db) => db.Products.Select(product => product.Name).ToListAsync());

@@ -189,6 +189,46 @@ public sealed class RunBoundaryTests(PostgresDatabase database) : IClassFixture<
     }
 
     [SkippableFact]
+    public async Task What_a_former_leader_has_injected_writes_while_the_run_is_suppressed()
+    {
+        await using AtomicHost host = new(database) { IsAtomic = false };
+        await host.StartAsync(async job =>
+        {
+            (Shop shop, DbConnection connection) = (job.Shop, job.Connection);
+            using (Leadership.Suppress())
+            {
+                await shop.AddOrderAsync("context");
+                await shop.Database.GetDbConnection().ExecuteAsync(Insert, new { text = "its connection" });
+                await connection.ExecuteAsync(Insert, new { text = "connection" });
+            }
+
+            await connection.ExecuteAsync(Insert, new { text = "stale" });
+        });
+        host.Tester.IsFormerLeader = true;
+
+        await Should.ThrowAsync<FenceRefusedException>(() => host.Tester.RunJobAsync(host.Name));
+
+        (await database.ReadAsync()).ShouldBe(["seed", "context", "its connection", "connection"]);
+    }
+
+    [SkippableFact]
+    public async Task What_an_atomic_job_has_injected_stays_in_it_although_its_first_use_is_suppressed()
+    {
+        await using AtomicHost host = new(database);
+
+        await Should.ThrowAsync<FormatException>(() => host.RunAsync(job => job.PublishAsync(async handler =>
+        {
+            (Shop shop, DbConnection connection) = (handler.Shop, handler.Connection);
+            using IDisposable outside = Leadership.Suppress();
+            await shop.AddOrderAsync("context");
+            await connection.ExecuteAsync(Insert, new { text = "connection" });
+            throw new FormatException();
+        })));
+
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
     public async Task A_connection_of_a_later_module_joins_whoever_resolves_it_and_requests_get_the_drivers()
     {
         await database.ResetAsync();

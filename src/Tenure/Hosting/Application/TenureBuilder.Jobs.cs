@@ -27,7 +27,7 @@ public sealed partial class TenureBuilder
 
     /// <summary>
     /// Adds a job with exactly one whole effect for each tick, such as billing. It runs in one transaction, which all of its scopes
-    /// join. Tenure saves its contexts and commits when it returns. Mail and other effects outside the database can still repeat.
+    /// join. It must save its changes, and Tenure commits when it returns. Mail and other effects outside the database can repeat.
     /// After an outage, a job that takes its tick runs the missed ticks, and one that does not lists them as failed.
     /// </summary>
     /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})"/>
