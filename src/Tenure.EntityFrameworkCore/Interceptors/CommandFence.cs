@@ -121,9 +121,13 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         CallerContext.Leave();
         IDbContextTransaction? transaction = eventData.Context!.Database.CurrentTransaction;
         DbConnection connection = command.Connection!;
-        bool mayLackFence = !leader.Fence.HasRaised(connection, leader.Token) && !Writes.SaysWrite(command, eventData);
-        if (mayLackFence && await leader.Fence.NeedsNoFenceAsync(
-            command, leader.Token, isInTransaction: isEnlisted || transaction is not null, cancellationToken)) return;
+        bool isInTransaction = isEnlisted || transaction is not null;
+        if (!Writes.SaysWrite(command, eventData)
+            && await leader.Fence.NeedsNoFenceAsync(command, leader.Token, isInTransaction, cancellationToken))
+        {
+            return;
+        }
+
         if (transaction is not null)
         {
             await leader.CheckAsync(transaction, cancellationToken);

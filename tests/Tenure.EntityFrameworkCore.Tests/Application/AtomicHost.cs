@@ -17,6 +17,9 @@ internal sealed class AtomicHost(Database database) : IAsyncDisposable
     /// <summary>Registers the context, and further services.</summary>
     public Action<IServiceCollection>? Register { get; init; }
 
+    /// <summary>Registers the services of a module that follows <c>AddTenure</c>.</summary>
+    public Action<IServiceCollection>? AddLater { get; init; }
+
     public Action<TenureBuilder>? Configure { get; init; }
 
     /// <summary>The ids of all warnings and errors.</summary>
@@ -37,6 +40,7 @@ internal sealed class AtomicHost(Database database) : IAsyncDisposable
         Configure?.Invoke(tenure);
         if (IsAtomic) tenure.AddAtomicJob<Code>(Name, Schedule.Never, (code, _) => job(code));
         else tenure.AddJob<Code>(Name, Schedule.Never, (code, _) => job(code));
+        AddLater?.Invoke(builder.Services);
         _host = builder.Build();
         await _host.StartAsync();
     }

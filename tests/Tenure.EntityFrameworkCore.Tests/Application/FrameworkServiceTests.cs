@@ -27,7 +27,7 @@ public sealed class FrameworkServiceTests(PostgresDatabase database, SqliteDatab
     [InlineData("keys", "context")]
     public async Task Their_writes_neither_fail_a_job_nor_are_rolled_back_with_it(string service, string way)
     {
-        await using AtomicHost host = new(database) { Configure = tenure => AddStore(tenure.Services, database, service, way) };
+        await using AtomicHost host = new(database) { AddLater = services => AddStore(services, database, service, way) };
 
         await Should.ThrowAsync<FormatException>(() => host.RunAsync(async job =>
         {
@@ -46,7 +46,7 @@ public sealed class FrameworkServiceTests(PostgresDatabase database, SqliteDatab
         await using AtomicHost host = new(database)
         {
             IsAtomic = false,
-            Configure = tenure => AddStore(tenure.Services, database, "log", "own connection"),
+            AddLater = services => AddStore(services, database, "log", "own connection"),
         };
         await host.StartAsync(job => UseAsync(job.Services, "log"));
         host.Tester.IsFormerLeader = true;
@@ -64,7 +64,7 @@ public sealed class FrameworkServiceTests(PostgresDatabase database, SqliteDatab
     public async Task The_factory_of_a_cache_stays_in_the_run(bool canBeCancelled)
     {
         using CancellationTokenSource cancellation = new();
-        await using AtomicHost host = new(database) { Configure = tenure => tenure.Services.AddHybridCache() };
+        await using AtomicHost host = new(database) { AddLater = services => services.AddHybridCache() };
         int seen = 0;
 
         await Should.ThrowAsync<FormatException>(() => host.RunAsync(async job =>

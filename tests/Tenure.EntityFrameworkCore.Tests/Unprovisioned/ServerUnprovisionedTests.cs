@@ -103,7 +103,7 @@ public abstract class ServerUnprovisionedTests<TDatabase>(TDatabase database) : 
         (SqlFence fence, FencingToken token) = await LeadAsync("election");
         using IHost host = Build(Options(), election => election.RunWhileLeader(WorkAsync), context => Use(context, reader));
 
-        (await fence.TryRaiseAsync(shop.Database.GetDbConnection(), token, default)).ShouldBeFalse();
+        (await fence.TryRaiseAsync(shop.Database.GetDbConnection(), token, createsTables: true, default)).ShouldBeFalse();
         (await shop.Orders.CountAsync()).ShouldBe(1);
         (await Should.ThrowAsync<FenceException>(host.StartAsync())).Message.ShouldMatch(
             $"^Election 'shop': This user may not create or read the table {Table} .*: grant it that right, or set TenureOptions[^\n]*$");
@@ -141,7 +141,7 @@ public sealed class PostgresUnprovisionedTests(PostgresDatabase database) : Serv
         await connection.ExecuteAsync(setting);
         (SqlFence fence, FencingToken token) = await LeadAsync("election");
 
-        (await fence.TryRaiseAsync(connection, token, default)).ShouldBeFalse();
+        (await fence.TryRaiseAsync(connection, token, createsTables: true, default)).ShouldBeFalse();
     }
 
     protected override async Task<string> AddReaderAsync(DbConnection connection)

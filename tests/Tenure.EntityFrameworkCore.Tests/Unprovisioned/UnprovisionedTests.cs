@@ -104,7 +104,7 @@ public abstract class UnprovisionedTests<TDatabase>(TDatabase database) : IClass
         await using (DbTransaction transaction = await connection.BeginTransactionAsync())
         {
             await connection.ExecuteAsync("DELETE FROM orders", transaction: transaction);
-            await Should.ThrowAsync<InvalidOperationException>(fence.TryRaiseAsync(connection, token, default));
+            await Should.ThrowAsync<InvalidOperationException>(fence.TryRaiseAsync(connection, token, createsTables: true, default));
         }
 
         (await database.ReadAsync()).ShouldBe(["seed"]);
@@ -287,6 +287,6 @@ public sealed class SqliteUnprovisionedTests(SqliteDatabase database) : Unprovis
         shop.Database.SetConnectionString($"{shop.Database.GetConnectionString()};Mode=ReadOnly");
         await shop.Database.OpenConnectionAsync();
 
-        (await fence.TryRaiseAsync(shop.Database.GetDbConnection(), token, default)).ShouldBeFalse();
+        (await fence.TryRaiseAsync(shop.Database.GetDbConnection(), token, createsTables: true, default)).ShouldBeFalse();
     }
 }

@@ -26,7 +26,7 @@ public sealed class PostgresSubscriberTests
         await Eventually.IsTrueAsync("the copy is truncated", async _ => await CountAsync() == 0);
 
         await Should.ThrowAsync<PostgresException>(copy.ExecuteAsync("INSERT INTO report VALUES (2)"));
-        (await fence.TryRaiseAsync(copy, FencingToken.Create("report", 2, "b"), CancellationToken.None)).ShouldBeFalse();
+        (await fence.TryRaiseAsync(copy, FencingToken.Create("report", 2, "b"), createsTables: true, default)).ShouldBeFalse();
 
         Task<int> CountAsync() => copy.ExecuteScalarAsync<int>("SELECT count(*) FROM report");
         Task WriteAsync(string change) => fence.ExecuteAsync(source, token, (connection, _, _) => connection.ExecuteAsync(change));

@@ -16,6 +16,9 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
     /// <summary>Whether the command's own SQL may commit or roll back.</summary>
     public bool MayEndItself { get; set; }
 
+    /// <summary>Whether the command would commit before its reader is closed, and has no further statement.</summary>
+    public bool EndsWithLastRow { get; private set; }
+
     /// <summary>Follows the commit or the rollback.</summary>
     public Func<Task>? OnEndedAsync { get; init; }
 
@@ -51,6 +54,7 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
             MayEndItself = true;
         }
 
+        EndsWithLastRow = table.Provider.Server is null && !hasSeveral;
         // On SQLite, even one statement can keep some of its rows.
         if (!table.Provider.CommitsEachStatement || !(hasSeveral || table.Provider.Server is null)) return;
         // A procedure may begin a transaction of its own, which must not commit after an error. That removes this savepoint.

@@ -7,8 +7,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Tenure;
 
 /// <summary>
-/// The rows of a command that has a transaction of its own. Closing the reader commits it, unless reading has failed. In an atomic run,
-/// it has none, and only closes its connection.
+/// The rows of a command that has a transaction of its own, or that closes its connection. Closing the reader commits the
+/// transaction, unless reading has failed.
 /// </summary>
 /// <remarks>
 /// EF Core's own event for a closing reader is not enough. A retrying execution strategy buffers the rows, and the event
@@ -19,9 +19,12 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction? 
     private bool _hasFailed;
     private bool _isClosed;
 
+    /// <summary>A driver may reuse its reader for the commit.</summary>
+    private int? _recordsAffected;
+
     public DbTransaction? OpenTransaction => _isClosed ? null : transaction?.Inner;
 
-    public Action? OnClosed { get; init; }
+    public Func<Task>? OnClosedAsync { get; init; }
 
     public override int Depth => reader.Depth;
 
@@ -31,18 +34,20 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction? 
 
     public override bool IsClosed => _isClosed;
 
-    public override int RecordsAffected => reader.RecordsAffected;
+    public override int RecordsAffected => _recordsAffected ?? reader.RecordsAffected;
 
     public override object this[int ordinal] => reader[ordinal];
 
     public override object this[string name] => reader[name];
 
-    public override bool Read() => Advance(static reader => reader.Read());
+    public override bool Read() => OnRead(Advance(static reader => reader.Read()));
 
     public override bool NextResult() => Advance(static reader => reader.NextResult());
 
-    public override Task<bool> ReadAsync(CancellationToken cancellationToken) =>
-        AdvanceAsync(static (reader, token) => reader.ReadAsync(token), cancellationToken);
+    /// <remarks>Only SQLite commits with the last row, and it never waits.</remarks>
+    public override Task<bool> ReadAsync(CancellationToken cancellationToken) => transaction?.EndsWithLastRow == true
+        ? base.ReadAsync(cancellationToken)
+        : AdvanceAsync(static (reader, token) => reader.ReadAsync(token), cancellationToken);
 
     public override Task<bool> NextResultAsync(CancellationToken cancellationToken) =>
         AdvanceAsync(static (reader, token) => reader.NextResultAsync(token), cancellationToken);
@@ -51,14 +56,20 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction? 
     {
         if (_isClosed) return;
         _isClosed = true;
-        using (transaction)
+        try
         {
-            // Some drivers hide the errors of unread rows in Dispose.
-            using (reader) reader.Close();
-            if (!_hasFailed) transaction?.Commit();
+            using (transaction)
+            {
+                // Some drivers hide the errors of unread rows in Dispose.
+                using (reader) reader.Close();
+                _recordsAffected = reader.RecordsAffected;
+                if (!_hasFailed) transaction?.Commit();
+            }
         }
-
-        OnClosed?.Invoke();
+        finally
+        {
+            if (OnClosedAsync is not null) Synchronously.Run(OnClosedAsync);
+        }
     }
 
     public override async Task CloseAsync()
@@ -66,13 +77,19 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction? 
         CallerContext.Leave();
         if (_isClosed) return;
         _isClosed = true;
-        await using (transaction)
+        try
         {
-            await using (reader) await reader.CloseAsync();
-            if (!_hasFailed && transaction is not null) await transaction.CommitAsync();
+            await using (transaction)
+            {
+                await using (reader) await reader.CloseAsync();
+                _recordsAffected = reader.RecordsAffected;
+                if (!_hasFailed && transaction is not null) await transaction.CommitAsync();
+            }
         }
-
-        OnClosed?.Invoke();
+        finally
+        {
+            if (OnClosedAsync is not null) await OnClosedAsync();
+        }
     }
 
     public override async ValueTask DisposeAsync()
@@ -138,6 +155,15 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction? 
     public ReadOnlyCollection<DbColumn> GetColumnSchema() => reader.GetColumnSchema();
 
     public override IEnumerator GetEnumerator() => new DbEnumerator(this);
+
+    private bool OnRead(bool hasRow)
+    {
+        if (hasRow || transaction?.EndsWithLastRow != true) return hasRow;
+        using CommandTransaction ending = transaction;
+        transaction = null;
+        ending.Commit();
+        return false;
+    }
 
     private bool Advance(Func<DbDataReader, bool> step)
     {

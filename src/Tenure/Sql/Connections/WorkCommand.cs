@@ -128,7 +128,7 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
         try
         {
             InlineCheck? inline = execute is Func<CommandBehavior, Task<int>> count ? new(() => count(behavior)) : null;
-            Execution call = new(_driver, Transaction, isInScope, inline, closes, ReturnsRows: typeof(T) == typeof(DbDataReader));
+            Execution call = new(_driver, Transaction, isInScope, inline, ReturnsRows: typeof(T) == typeof(DbDataReader));
             own = await owner.PrepareAsync(call, cancellationToken);
             if (inline?.Changed is T changed) return changed;
             if (atomic is not null) RunFlow.Exempt();
@@ -140,7 +140,7 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
             reader = result as DbDataReader;
             if (reader is null && own is not null) await own.CommitAsync(cancellationToken);
             if (reader is null || (own is null && (atomic is null || !closes))) return result;
-            return (T)(object)(owner.LastReader = new CommittingReader(reader, own) { OnClosed = own is null ? owner.Close : null });
+            return (T)(object)(owner.LastReader = new CommittingReader(reader, own) { OnClosedAsync = closes ? owner.CloseAsync : null });
         }
         catch (DbException exception) when (owner.FindRefusal(CommandText, exception, hasOwnTransaction: own is not null) is { } refusal)
         {
@@ -162,7 +162,6 @@ internal sealed class WorkCommand(WorkConnection connection, bool ownsConnection
 /// <param name="Transaction">The one that the application has named.</param>
 /// <param name="IsInScope">Whether the application's thread has a <c>TransactionScope</c>.</param>
 /// <param name="Inline">May run the command at once; null if the caller needs its rows.</param>
-/// <param name="Closes">Whether its end closes the connection.</param>
 /// <param name="ReturnsRows">Whether the application gets a reader.</param>
 internal readonly record struct Execution(
-    DbCommand Command, DbTransaction? Transaction, bool IsInScope, InlineCheck? Inline, bool Closes, bool ReturnsRows);
+    DbCommand Command, DbTransaction? Transaction, bool IsInScope, InlineCheck? Inline, bool ReturnsRows);

@@ -66,6 +66,7 @@ internal partial class WorkConnection
         if (command.Transaction is { } begun)
         {
             if (begun.Connection != Driver) throw CannotRun($"a command in the {begun.GetType().Name} of another connection. {UseMethods}");
+            if (!fence.HasRaised(Driver, run.Token)) await fence.RaiseBesideAsync(Driver, run.Token, cancellationToken);
             await fence.CheckAndWatchAsync(begun, run.Token, isHeld: () => Run == run, cancellationToken);
             // Nobody reports the end of a transaction that began without the fence, so each of its commands is checked.
             CheckedTransaction.OnEnded(Driver);
@@ -83,8 +84,10 @@ internal partial class WorkConnection
     {
         if (SqlProviders.Find(Driver) is not { } provider || !provider.FailsInTransaction(error)) return null;
         string code = StatementText.CodeOf(text, provider.HasBackslashEscapes);
-        return Atomic?.Refuse($"run {StatementText.Quote(code)} in its transaction", cause: error)
-            ?? (hasOwnTransaction ? CommandTransaction.Refuse(code, error) : null);
+        if (Atomic is { } atomic) return atomic.Refuse($"run {StatementText.Quote(code)} in its transaction", cause: error);
+        if (hasOwnTransaction) return CommandTransaction.Refuse(code, error);
+        bool setsLevel = Run is not null && SessionStatements.LevelOf(code) != IsolationLevel.Unspecified;
+        return setsLevel ? CannotRun($"{StatementText.Quote(code)} after the fence's query. Pass the level to BeginTransaction") : null;
     }
 
     private static InvalidOperationException CannotRun(string whatAndFix) => new($"A fenced DbConnection cannot run {whatAndFix}.");
@@ -111,11 +114,7 @@ internal partial class WorkConnection
         CommandTransaction own = new(begun, Driver)
         {
             MayEndItself = TransactionStatements.FindControl(code) is not null,
-            OnEndedAsync = async () =>
-            {
-                await OnEndedAsync(run);
-                if (call.Closes) await CloseAsync();
-            },
+            OnEndedAsync = () => OnEndedAsync(run),
         };
         await own.AdmitAsync(call.Command, FenceOf(run).Row(Driver, run.Token).Table, code, call.ReturnsRows);
         return own;

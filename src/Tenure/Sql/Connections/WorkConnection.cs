@@ -144,6 +144,7 @@ internal partial class WorkConnection : DbConnection
     public override void Close()
     {
         LastReader?.Close();
+        _compared?.With.ReaderOf(Driver)?.Close();
         _transaction?.Dispose();
         Appear(isOpen: false);
         if (Driver.State != ConnectionState.Closed && Atomic?.Connection != Driver) Driver.Close();
@@ -153,6 +154,7 @@ internal partial class WorkConnection : DbConnection
     {
         CallerContext.Leave();
         if (LastReader is not null) await LastReader.CloseAsync();
+        if (_compared?.With.ReaderOf(Driver) is { } rows) await rows.CloseAsync();
         if (_transaction is not null) await _transaction.DisposeAsync();
         Appear(isOpen: false);
         if (Driver.State != ConnectionState.Closed && Atomic?.Connection != Driver) await Driver.CloseAsync();
@@ -198,7 +200,7 @@ internal partial class WorkConnection : DbConnection
         CallerContext.Leave();
         if (_transaction is { HasEnded: false }) throw new InvalidOperationException("The connection already has a transaction.");
         if (Atomic is { } atomic) return _transaction = await atomic.Savepoints.BeginAsync(this, isolationLevel);
-        if (Run is { } run && !await FenceOf(run).IsReplicaAsync(Driver, run.Token, cancellationToken))
+        if (Run is { } run && !await MayOnlyReadAsync(run, cancellationToken))
         {
             DbTransaction fenced = await BeginAsync(run, isolationLevel, TransactionKind.Explicit, cancellationToken);
             return _transaction = new OwnTransaction(this, run, fenced);
@@ -215,6 +217,20 @@ internal partial class WorkConnection : DbConnection
     }
 
     private static bool FencesConnections(RunContext run) => run.Services?.FencesConnections == true;
+
+    /// <summary>Whether a transaction begins without the fence, so that a database gets no table before its first write.</summary>
+    private async Task<bool> MayOnlyReadAsync(RunContext run, CancellationToken cancellationToken)
+    {
+        if (AtomicTransaction.Of(run.Effect) is { IsOpen: true }) return true;
+        SqlFence fence = FenceOf(run);
+        if (fence.HasRaised(Driver, run.Token)) return false;
+        FenceRow row = fence.Row(Driver, run.Token);
+        // A tenant's database is the application's own. On SQLite, a transaction would keep the tables from being created later.
+        bool needsTables = run.Scope?.PrepareNested is not null || row.Provider.Server is null;
+        return needsTables
+            ? await fence.IsReplicaAsync(Driver, run.Token, cancellationToken)
+            : !await row.HasWritableTableAsync(cancellationToken);
+    }
 
     private void Appear(bool isOpen)
     {

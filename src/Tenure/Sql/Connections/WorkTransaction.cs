@@ -15,7 +15,7 @@ internal abstract class WorkTransaction(DbConnection connection, DbTransaction d
 
     public override IsolationLevel IsolationLevel => driver.IsolationLevel;
 
-    public override bool SupportsSavepoints => true;
+    public override bool SupportsSavepoints => driver.SupportsSavepoints;
 
     protected override DbConnection? DbConnection => HasEnded ? null : connection;
 

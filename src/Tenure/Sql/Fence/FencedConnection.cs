@@ -32,6 +32,9 @@ internal sealed class FencedConnection
     /// <summary>The isolation level that the application has set for its session, and that the driver's transactions ignore.</summary>
     public IsolationLevel Level { get; private set; } = IsolationLevel.Unspecified;
 
+    /// <summary>Whether the application may have made its session read-only, or have chosen a role that cannot use the fence.</summary>
+    public bool IsRestricted { get; private set; }
+
     /// <summary>The session of its latest fenced transaction, until it is closed.</summary>
     public FencedSession? Session { private get; set; }
 
@@ -48,6 +51,7 @@ internal sealed class FencedConnection
     {
         if (SessionStatements.SessionLevelOf(command.CommandText) is not IsolationLevel.Unspecified and var level)
             Of(command.Connection!).Level = level;
+        if (SessionStatements.MayRestrict(command.CommandText)) Of(command.Connection!).IsRestricted = true;
     }
 
     /// <summary>Opens a connection without a check. The caller begins a fenced transaction, or closes it again.</summary>
@@ -76,7 +80,7 @@ internal sealed class FencedConnection
             return;
         }
 
-        (Fenced, Level, IsOpenedByRegistration) = (null, IsolationLevel.Unspecified, false);
+        (Fenced, Level, IsRestricted, IsOpenedByRegistration) = (null, IsolationLevel.Unspecified, false, false);
         session?.OnClosed();
     }
 }

@@ -27,14 +27,25 @@ public sealed partial class SqlFence
     {
         CallerContext.Leave();
         FenceRow row = Row(query.Connection!, token, query.Transaction);
-        if (HasRaised(row.Connection, token)) return false;
-        bool hasFence = await (isInTransaction
+        bool isRestricted = FencedConnection.Find(row.Connection)?.IsRestricted == true;
+        if (HasRaised(row.Connection, token) && !isRestricted) return false;
+        bool hasFence = await (isInTransaction || isRestricted
             ? row.HasWritableTableAsync(cancellationToken)
             : TryRaiseAsync(row.Connection, token, createsTables: false, cancellationToken));
         if (hasFence) return false;
         string[] calls = [.. StoredFunctions.CallsIn(query.CommandText)];
         return calls is []
             || !(await StoredFunctions.ReadWritersAsync(row.Provider, row.Connection, query.Transaction, cancellationToken)).Overlaps(calls);
+    }
+
+    /// <summary>Raises the fence on a copy of a connection whose transaction a raise would commit.</summary>
+    internal async Task RaiseBesideAsync(DbConnection connection, FencingToken token, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        await using DbConnection? other = (connection as ICloneable)?.Clone() as DbConnection;
+        if (other is null) return;
+        await other.OpenAsync(cancellationToken);
+        await TryRaiseAsync(other, token, createsTables: true, cancellationToken);
     }
 
     /// <summary>

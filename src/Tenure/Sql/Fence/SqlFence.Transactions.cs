@@ -185,6 +185,15 @@ public sealed partial class SqlFence
         {
             throw FenceRaiser.Busy(row, exception);
         }
+        catch (DbException exception) when (
+            row.Classify(exception) == SqlErrorKind.Denied && FencedConnection.Find(row.Connection)?.IsRestricted == true)
+        {
+            throw new FenceException(
+                FenceProblem.Denied,
+                $"The session's role cannot check the fence of {row.Subject}: grant it SELECT and UPDATE on {row.Table.Name}, or set the "
+                + "role after BeginTransaction.",
+                exception);
+        }
         finally
         {
             if (!isAccepted) await Rollback.OrCloseAsync(transaction, row.Connection);

@@ -29,6 +29,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     /// <summary>Releases a savepoint before the next command, or with the end of the tick. Until then, it may be read-only.</summary>
     private string? _release;
 
+    private HashSet<string>? _committers;
     private object? _lastUser;
     private DbDataReader? _lastReader;
     private InvalidOperationException? _refusal;
@@ -173,6 +174,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         (command.Transaction, _lastUser) = (Transaction, user);
         // A procedure may commit, and an error outside the run's flow goes unnoticed.
         bool isProcedure = command.CommandType != CommandType.Text || TransactionStatements.CallsProcedure(code);
+        if (isProcedure && (_committers ??= await ReadCommittersAsync()).Overlaps(StatementText.WordsOf(code)))
+            throw Refuse($"run {StatementText.Quote(code)}, because a procedure that it calls would end its transaction early");
         if (isProcedure || RunContext.Current != scope.Context) _mayBeAborted = true;
         if (!writes) return;
         Savepoints.OnWrite(user);
@@ -183,6 +186,12 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         _hasCommandSavepoint = true;
     }
 
+    /// <summary>Returns the rows that this connection has left open, if any. A driver may reuse its reader for the next command.</summary>
+    public DbDataReader? ReaderOf(DbConnection user)
+    {
+        lock (_gate) return IsOpen && _running is null && _lastUser == user && _lastReader is { IsClosed: false } open ? open : null;
+    }
+
     /// <param name="command">It has run, or has failed.</param>
     /// <param name="reader">Its rows, which keep the connection until they are closed.</param>
     public void Exit(object command, DbDataReader? reader = null)
@@ -191,7 +200,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         {
             if (_running is not var (running, ended) || running != command) return;
             _running = null;
-            _lastReader = reader;
+            // A command that was refused has not ended the rows before it.
+            if (reader is not null || _lastReader is { IsClosed: true }) _lastReader = reader;
             ended.SetResult();
         }
     }
@@ -306,6 +316,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             // After the rollback, that command would commit by itself.
             if (last is not null) await last.WaitAsync(LastCommandTimeout).SuppressThrowing();
             if (last is { IsCompleted: false }) await Connection.CloseAsync();
+            else if (_lastReader is { IsClosed: false } rows) await rows.CloseAsync().SuppressThrowing();
         }
     }
 
@@ -332,6 +343,11 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         if (!RunFlow.IsSuppressed && CaughtErrors.IsCastOfWrapper(error))
             Refuse("cast its connection, transaction or command to the driver's class, as bulk imports do", cause: error, fix: Instead);
         return null;
+    }
+
+    private Task<HashSet<string>> ReadCommittersAsync()
+    {
+        using (RunFlow.Exempt()) return StoredFunctions.ReadCommittersAsync(Provider, Connection, Transaction);
     }
 
     private bool WrapsRefusal(Exception error) => _refusal is not null && error.InnerException?.Message == _refusal.Message;

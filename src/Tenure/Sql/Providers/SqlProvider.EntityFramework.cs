@@ -15,6 +15,9 @@ internal abstract partial class SqlProvider
     /// <summary>Selects the names and bodies of the stored functions that are not declared as read-only; null if none can be.</summary>
     public virtual string? WritingFunctions => null;
 
+    /// <summary>Selects the names and bodies of the procedures; null if none can end its caller's transaction.</summary>
+    public virtual string? Procedures => null;
+
     /// <summary>Whether a read of the catalog can take a transaction's snapshot where the work's own statement would not.</summary>
     public virtual bool CatalogTakesSnapshot => false;
 

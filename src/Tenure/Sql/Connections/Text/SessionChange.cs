@@ -130,7 +130,11 @@ internal sealed partial record SessionChange(SessionChangeKind Kind, string Name
     private static partial Regex Removal();
 
     [GeneratedRegex(
-        @"^(SET\s+CONSTRAINTS|PRAGMA)\b | \bON\s+COMMIT\s+DROP\b | ^(?=.*\bset_config\b)(?!.*,\s*false\s*\)).*,\s*true\s*\)", Sql)]
+        """
+        ^(SET\s+CONSTRAINTS|PRAGMA|DECLARE(?!.*\bWITH\s+HOLD))\b | \bON\s+COMMIT\s+DROP\b
+        | ^(?=.*\bset_config\b)(?!.*,\s*false\s*\)).*,\s*true\s*\)
+        """,
+        Sql)]
     private static partial Regex Local();
 
     [GeneratedRegex(@"^USE\s+(?<name>\w+)\z", Sql)]

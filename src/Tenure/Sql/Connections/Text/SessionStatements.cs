@@ -25,7 +25,7 @@ internal static partial class SessionStatements
         """;
 
     private const string Maintenance = $"""
-        (VACUUM|REINDEX)\b(?![^;]*\bINTO\b)(?>[\w\s.,()]*) | (ATTACH|DETACH)\b(?>[\w\s@]*)
+        (VACUUM|REINDEX)\b(?![^;]*\bINTO\b)(?>[\w\s.,()]*) | (ATTACH|DETACH|ROLLBACK(\s+\w+)?\s+TO)\b(?>[\w\s@]*)
         | PRAGMA\s+(\w+\.)?(foreign_keys|journal_mode|synchronous|temp_store|wal_checkpoint)(\s*=\s*{Value}|\s*\(\s*{Value}\s*\))?
         """;
 
@@ -36,6 +36,8 @@ internal static partial class SessionStatements
 
     /// <summary>The same for the level of the session's later transactions, which may be in a string.</summary>
     public static IsolationLevel SessionLevelOf(string text) => Find(SessionLevel(), text);
+
+    public static bool MayRestrict(string text) => Restriction().IsMatch(text);
 
     private static IsolationLevel Find(Regex setting, string text) =>
         text.Contains("ISOLATION", StringComparison.OrdinalIgnoreCase) && setting.Match(text) is { Success: true } set
@@ -50,6 +52,9 @@ internal static partial class SessionStatements
         """,
         Sql)]
     private static partial Regex SessionLevel();
+
+    [GeneratedRegex(@"\bSET\s+(SESSION\s+)?(ROLE|AUTHORIZATION|\w+_read_only|(CHARACTERISTICS\s+AS\s+)?TRANSACTION\s+READ\s+ONLY)\b", Sql)]
+    private static partial Regex Restriction();
 
     [GeneratedRegex($@"^\s*(?>({Setting}|{Maintenance}){End})+\z", Sql)]
     private static partial Regex SettingsOrMaintenance();

@@ -3,18 +3,29 @@ using System.Text.RegularExpressions;
 
 namespace Tenure;
 
-/// <summary>Finds the stored functions through which a query writes.</summary>
+/// <summary>Finds the stored functions through which a query writes, and the procedures that end their caller's transaction.</summary>
 internal static partial class StoredFunctions
 {
     /// <summary>Returns each word before a parenthesis, without its schema and quotes.</summary>
     public static IEnumerable<string> CallsIn(string text) => Call().Matches(text).Select(call => call.Groups["name"].Value);
 
     /// <summary>Few authors declare a function as read-only, so the body decides. One whose body is hidden may write.</summary>
-    public static async Task<HashSet<string>> ReadWritersAsync(
-        SqlProvider provider, DbConnection connection, DbTransaction? transaction, CancellationToken cancellationToken)
+    public static Task<HashSet<string>> ReadWritersAsync(
+        SqlProvider provider, DbConnection connection, DbTransaction? transaction, CancellationToken cancellationToken) =>
+        ReadAsync(provider.WritingFunctions, body => body is "" || Writes(body, provider), connection, transaction, cancellationToken);
+
+    /// <summary>A procedure whose body is hidden is found only after it has run.</summary>
+    public static Task<HashSet<string>> ReadCommittersAsync(SqlProvider provider, DbConnection connection, DbTransaction transaction) =>
+        ReadAsync(
+            provider.Procedures, body => Commit().IsMatch(StatementText.CodeOf(body, provider.HasBackslashEscapes)), connection,
+            transaction, CancellationToken.None);
+
+    /// <summary>Returns the routines whose body matches, and those that call one of them.</summary>
+    private static async Task<HashSet<string>> ReadAsync(
+        string? text, Predicate<string> matches, DbConnection connection, DbTransaction? transaction, CancellationToken cancellationToken)
     {
-        HashSet<string> writers = new(StringComparer.OrdinalIgnoreCase);
-        if (provider.WritingFunctions is not { } text) return writers;
+        HashSet<string> found = new(StringComparer.OrdinalIgnoreCase);
+        if (text is null) return found;
         await using DbCommand query = connection.CreateCommand();
         query.CommandText = text;
         query.Transaction = transaction;
@@ -22,17 +33,18 @@ internal static partial class StoredFunctions
         List<(string Name, string Body)> others = [];
         while (await rows.ReadAsync(cancellationToken))
         {
-            if (rows[1] is string { Length: > 0 } body && !Writes(body, provider)) others.Add((rows.GetString(0), body));
-            else writers.Add(rows.GetString(0));
+            string body = rows[1] as string ?? "";
+            if (matches(body)) found.Add(rows.GetString(0));
+            else others.Add((rows.GetString(0), body));
         }
 
-        for (int known = 0; known < writers.Count;)
+        for (int known = 0; known < found.Count;)
         {
-            known = writers.Count;
-            writers.UnionWith([.. others.Where(other => writers.Overlaps(CallsIn(other.Body))).Select(other => other.Name)]);
+            known = found.Count;
+            found.UnionWith([.. others.Where(other => found.Overlaps(CallsIn(other.Body))).Select(other => other.Name)]);
         }
 
-        return writers;
+        return found;
     }
 
     /// <summary>Strings count only where they may be executed.</summary>
@@ -49,4 +61,9 @@ internal static partial class StoredFunctions
         @"\b(INSERT|UPDATE(?<!\b(FOR|KEY)\s+UPDATE)|DELETE|MERGE|REPLACE(?!\s*\()|TRUNCATE|CREATE|ALTER|DROP|REFRESH|COPY|CALL)\b",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Write();
+
+    [GeneratedRegex(
+        @"\b(COMMIT|ROLLBACK(?!(\s+WORK)?\s+TO\b)|START\s+TRANSACTION|TRUNCATE(?!\s*\()|(CREATE|DROP|ALTER|RENAME)\s+(TABLE|INDEX|VIEW))\b",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Commit();
 }

@@ -57,6 +57,11 @@ internal sealed class MySqlProvider : SqlProvider
         WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')
         """;
 
+    public override string Procedures => """
+        SELECT routine_name, routine_definition FROM information_schema.routines
+        WHERE routine_type = 'PROCEDURE' AND routine_schema = DATABASE()
+        """;
+
     public override bool CatalogTakesSnapshot => true;
 
     public override Delegate? FindInitializer(DbConnection connection) => MySqlSession.FindInitializer(connection);
