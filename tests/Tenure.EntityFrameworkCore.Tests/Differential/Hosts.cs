@@ -24,8 +24,9 @@ internal sealed class Hosts(Site site, Setup setup, int number) : IAsyncDisposab
 
     public async Task StartAsync()
     {
-        // This is the connection that AddTenure adds if there is none.
-        _without = await StartAsync(Build(services => services.TryAddTransient<DbConnection>(_ => site.Connect())));
+        // AddTenure adds such a connection if there is none.
+        _without = await StartAsync(Build(services =>
+            services.TryAddTransient<DbConnection>(scope => scope.GetService<DbDataSource>()?.CreateConnection() ?? site.Connect())));
         _tested = await StartAsync(Build(services => services.AddWorkTester().AddTenure<Store>($"store{number}")
             .AddJob<Code>(NameOf(Mode.Job), Schedule.Never, (code, _) => _run.CallAsync(code))
             .AddAtomicJob<Code>(NameOf(Mode.AtomicJob), Schedule.Never, (code, _) => _run.CallAsync(code))

@@ -59,7 +59,7 @@ internal static partial class Uses
             Number("SELECT @n IS NULL")).On(Maria).AtomicMayRefuse(),
         Script("system variables are read", Number("SELECT @@foreign_key_checks"), Text("SELECT @@sql_mode")).On(Maria),
         Script("setting is read", Text("SHOW search_path"), Text("SELECT current_setting('timezone')")).On(Pg),
-        Script("PREPARE", $"PREPARE p AS {Raise}", "EXECUTE p", Reopen, $"PREPARE p AS {NoteA}", "EXECUTE p").On(Pg).AtomicMayRefuse(),
+        Script("PREPARE", $"PREPARE p AS {Raise}", "EXECUTE p", "DEALLOCATE p").On(Pg).AtomicMayRefuse(),
         Script("PREPARE from a text", $"PREPARE p FROM '{Raise}'", "EXECUTE p", Reopen, Try("EXECUTE p")).On(Maria).AtomicMayRefuse(),
         Script("LISTEN", "LISTEN prices", Text("SELECT pg_listening_channels()")).On(Pg).AtomicMayRefuse(),
         Script("DISCARD ALL", NoteA, "DISCARD ALL", NoteB).On(Pg).AnyRunMayRefuse(),
