@@ -38,7 +38,7 @@ internal sealed record Outcome(string? Value, Exception? Error, string[] Rows)
     /// <summary>Shows the result, and the rows that another outcome lacks.</summary>
     public string Beside(Outcome other)
     {
-        string cause = Error?.GetBaseException() is DbException database ? $" ({database.Message})" : "";
+        string cause = Error is DbException or { InnerException: not null } ? $" ({Error.GetBaseException().Message})" : "";
         string rows = Rows.SequenceEqual(other.Rows) ? "" : $", rows {Show(Rows.Except(other.Rows))}";
         return $"{Result}{cause}{rows}".ReplaceLineEndings(" ");
     }

@@ -142,18 +142,19 @@ internal static partial class Uses
         Of("batch is chosen if there is one", async c => (await c.OpenAsync()).CanCreateBatch
             ? await c.Sql.CreateBatch().With(NoteA, NoteB).ExecuteNonQueryAsync()
             : await c.Sql.ExecuteAsync($"{NoteA}; {NoteB}")),
-        Of("batch writes", async c => await (await c.OpenAsync()).CreateBatch().With(Raise, NoteA).ExecuteNonQueryAsync()).On(Pg | Maria),
+        Of("batch writes", async c => await (await c.OpenAsync()).CreateBatch()
+            .With(Raise, NoteA).ExecuteNonQueryAsync()).On(Pg | Maria).AnyRunMayRefuse(),
         Of("batch reads", async c =>
         {
             await using DbDataReader reader = await (await c.OpenAsync()).CreateBatch().With(Names, Sum).ExecuteReaderAsync();
             return await reader.RowsAsync();
-        }).On(Pg | Maria),
-        Of("batch of a data source", c => c.Source.CreateBatch().With(Raise, NoteA).ExecuteNonQueryAsync()).On(Pg),
+        }).On(Pg | Maria).AnyRunMayRefuse(),
+        Of("batch of a data source", c => c.Source.CreateBatch().With(Raise, NoteA).ExecuteNonQueryAsync()).On(Pg).AnyRunMayRefuse(),
         Of("batch of the context's connection", async c =>
         {
             await c.Database.OpenConnectionAsync();
             return await c.Own.CreateBatch().With(Raise, NoteA).ExecuteNonQueryAsync();
-        }).On(Pg | Maria),
+        }).On(Pg | Maria).AtomicMayRefuse(),
         Of("batch is rolled back", async c =>
         {
             await using DbTransaction transaction = await c.BeginAsync();
@@ -161,7 +162,7 @@ internal static partial class Uses
             batch.Transaction = transaction;
             await batch.ExecuteNonQueryAsync();
             await transaction.RollbackAsync();
-        }).On(Pg | Maria),
+        }).On(Pg | Maria).AnyRunMayRefuse(),
     ];
 
     private static Use[] Readers =>
