@@ -15,7 +15,7 @@ internal sealed partial class LeaderContext
     public bool NeedsRaise(DbConnection connection) =>
         (state.MayHaveChangedSchema || !Visited.Contains(connection))
         && !IsInFencedTransaction(connection)
-        && run.Leadership.Left > TimeSpan.Zero;
+        && (run.Leadership.Left > TimeSpan.Zero || (!run.IsStopped && (state.MayHaveChangedSchema || !fence.HasRaised(connection, Token))));
 
     public async Task RaiseAsync(DbConnection connection, CancellationToken cancellationToken)
     {

@@ -46,14 +46,16 @@ internal sealed partial class LeaderContext(
             + $"FenceDbContext<{name}>().");
     }
 
-    /// <summary>Refuses what is known to be wrong without a round trip. Only the database's check makes a write safe.</summary>
-    public void ThrowIfCannotWrite()
+    public bool IsRelease(DbCommand command) => Releases.Admit(command, run);
+
+    /// <inheritdoc cref="RunContext.ThrowIfOver"/>
+    public void ThrowIfCannotWrite(bool readsFence = true)
     {
         // A partition's requests share a token with each call of its work, so the database cannot refuse a call that has ended.
         bool sharesToken = ReferenceEquals(caller?.Token, run.Token);
         RunContext writer = sharesToken && caller!.Remaining <= TimeSpan.Zero ? RunContext.Current! : run;
         if (writer.Leadership.Remaining <= TimeSpan.Zero) ReportLeftover();
-        writer.ThrowIfOver($"{Name} cannot write");
+        writer.ThrowIfOver($"{Name} cannot write", readsFence);
 
         if (caller is not null && !sharesToken && caller != state.Creator)
         {

@@ -102,11 +102,14 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         // Some statements of a migration fail in a transaction, and SQLite ignores those that protect a rebuilt table's children.
         if (eventData is { CommandSource: CommandSource.Migrations, ExecuteMethod: DbCommandMethod.ExecuteNonQuery })
             throw leader.CannotMigrate();
-        leader.ThrowIfCannotWrite();
-        EarlyCommits.ThrowIfInTick(command, eventData);
+        if (!Writes.IsRaw(eventData) || !leader.IsRelease(command))
+        {
+            leader.ThrowIfCannotWrite();
+            EarlyCommits.ThrowIfInTick(command, eventData);
+            // Somebody else's transaction is checked before each write. Its owner may have rolled back to a savepoint, or begun another.
+            if (!leader.IsInCheckedTransaction(command.Connection!)) return true;
+        }
 
-        // Somebody else's transaction is checked before each write. Its owner may have rolled back to a savepoint, or begun another.
-        if (!leader.IsInCheckedTransaction(command.Connection!)) return true;
         if (Writes.MayEndTransaction(command, eventData)) leader.State.FencedTransactionId = null;
         return false;
     }

@@ -23,7 +23,8 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
 
         LeaderContext? leader = fences.Find(context);
         if (leader is not null) FailureCleanup.ForgetDisposedTransaction(context);
-        leader?.ThrowIfCannotWrite();
+        // A transient error here would be outside EF Core's retries.
+        leader?.ThrowIfCannotWrite(readsFence: false);
         // Even ExecuteUnfencedAsync should not save what a rolled-back transaction has left in the tracker.
         if (ContextState.Find(context) is not { } state) return result;
         if (state.Claim is { LacksCommit: true, IsCurrent: false } claim) throw claim.HasFailed();

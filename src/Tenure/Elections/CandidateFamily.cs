@@ -18,6 +18,8 @@ internal sealed class CandidateFamily(string owner)
 
     public string Owner => owner;
 
+    public Outage Outage { get; init; } = new();
+
     /// <summary>Returns the family's only instance of a type. The family never disposes of it.</summary>
     public T Share<T>(Func<T> create)
         where T : class

@@ -62,7 +62,8 @@ public sealed class LeaderElectionOptions : IOptionTable
 
     /// <summary>
     /// How long a resigning leader keeps its lease while its work ends; by default thirty seconds. After that the
-    /// leader neither renews nor releases the lease, and others wait until it expires.
+    /// leader neither renews nor releases the lease, and others wait until it expires. After a lost lease, a leader
+    /// that nobody has replaced may write to its database for this long.
     /// </summary>
     public TimeSpan DrainTimeout { get; set; } = LeaseTerms.DefaultDrainLimit;
 

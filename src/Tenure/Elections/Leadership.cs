@@ -24,6 +24,7 @@ public sealed partial class Leadership : IAsyncDisposable
 
     private long _deadline;
     private int _reason;
+    private MonotonicTime _ended;
 
     internal Leadership(
         ILeadershipOwner owner, FencingToken token, ElapsedClock clock, ElectionRuntime runtime, MonotonicTime deadline)
@@ -141,6 +142,9 @@ public sealed partial class Leadership : IAsyncDisposable
     /// <summary>The time until the deadline, negative after it. Reading it has no side effect.</summary>
     internal TimeSpan Left => Deadline - _clock.Now;
 
+    /// <summary>The time since <see cref="Lost"/> was cancelled; zero before that.</summary>
+    internal TimeSpan SinceEnd => LossReason is null ? TimeSpan.Zero : _clock.Now - _ended;
+
     private MonotonicTime Deadline =>
         MonotonicTime.Earlier(new(Volatile.Read(ref _deadline)), _parent?.Deadline ?? MonotonicTime.Never);
 
@@ -198,6 +202,7 @@ public sealed partial class Leadership : IAsyncDisposable
     /// <summary>Ends the leadership and starts the callbacks in the background: see <see cref="DrainedAsync"/>.</summary>
     internal void End(LossReason reason)
     {
+        _ended = _clock.Now;
         Volatile.Write(ref _reason, (int)reason);
         if (!reason.IsGivenBack()) Forfeit();
         _callbacks = _parent is null ? _runtime.CancelAsync(_lost) : _runtime.CancelWorkAsync(_lost);

@@ -17,6 +17,7 @@ internal static class GroupCandidates
         LeaderElection seat = group.OpenSibling(new(name, group.Options.WithoutTokensAbove(), group.Runtime, logger)
         {
             Instruments = isOwn ? group.Context.Instruments : Instruments.Disabled,
+            Family = new(name) { Outage = group.Context.Family.Outage },
         });
         seat.MayHaveReserves = false;
         return seat;

@@ -18,6 +18,7 @@ internal sealed class LeadershipRun(
     {
         // A log provider may read it to enrich the lines about the outcome.
         RunFlow.Begin(new RunContext(leadership), isExempt: true);
+        await FinishRule.PrepareTakeoverAsync(_election, hosted.Fences, leadership, stopping);
         using WorkRun run = new(_election, leadership, _policy, finishTime: null, stopping);
         _policy.Report(await run.RaiseAndExecuteAsync(hosted, (root, lost) => LeadAsync(run, root, lost)));
 

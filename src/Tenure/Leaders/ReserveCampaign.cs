@@ -95,6 +95,7 @@ internal sealed class ReserveCampaign
         catch (LeaderElectionException exception)
         {
             _election.Context.Failures.For(exception).CampaignFailed(_election.Name, exception.Message);
+            _election.Context.Family.Outage.OnFailure();
             _election.Health.PollFailed(exception.Message);
             _election.Monitor.StartPolling();
             return false;

@@ -39,6 +39,8 @@ internal sealed class StepTransaction : IEffect
         await CaughtErrors.RunAsync(
             work, error => GuardRefusals.IsRefusal(error) ? "A guard has refused a write of the step. Write in its transaction." : null);
         cancellationToken.ThrowIfCancellationRequested();
+        // A step that has seen the end of its lease may have returned early, and its writes are no longer stopped.
+        if (_attempt.Run.Leadership.Remaining == TimeSpan.Zero) throw new OperationCanceledException(cancellationToken);
         await row.RequireIntactAsync(
             "SeedAtStartup", () => versions.EndEffectAsync(transaction, kind, Running, Done, first: null, last: null));
     }

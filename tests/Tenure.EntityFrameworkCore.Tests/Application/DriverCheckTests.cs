@@ -19,9 +19,6 @@ public abstract class DriverCheckTests(Database database)
     /// <summary>Creates two functions that write, and one that reads. None is declared read-only.</summary>
     protected abstract string[] Functions { get; }
 
-    /// <summary>Takes a lock for the session without waiting, and selects whether it has got that.</summary>
-    protected abstract string TryLock { get; }
-
     [SkippableFact]
     public async Task An_atomic_job_may_read()
     {
@@ -86,23 +83,6 @@ public abstract class DriverCheckTests(Database database)
             using (Leadership.Suppress()) await own.ExecuteAsync("INSERT INTO orders (text) VALUES ('log')");
         });
         (await database.ReadAsync()).ShouldBe(["seed", "log"]);
-    }
-
-    [SkippableFact]
-    public async Task A_lock_that_the_run_can_no_longer_release_ends_with_its_connection()
-    {
-        await using Leader leader = await Leader.StartAsync(database);
-        await using DbConnection own = database.Connect(), next = await OpenAsync();
-        // A pool of its own, because whoever borrows the session next would release the lock.
-        own.ConnectionString += ";Application Name=own";
-        await own.OpenAsync();
-        (await leader.InWork(() => own.ExecuteScalarAsync<bool>(TryLock))).ShouldBeTrue();
-        await EndLeaseAsync(leader);
-
-        await Should.ThrowAsync<FenceRefusedException>(() => leader.InWork(() => own.ExecuteAsync("SELECT 'the release'")));
-        await own.CloseAsync();
-
-        await Eventually.IsTrueAsync("the lock is free", _ => next.ExecuteScalarAsync<bool>(TryLock));
     }
 
     [SkippableFact]
@@ -214,8 +194,6 @@ public sealed class PostgresDriverCheckTests(PostgresDatabase database) : Driver
         "CREATE OR REPLACE FUNCTION count_orders() RETURNS bigint RETURN (SELECT count(*) FROM orders WHERE text <> 'delete')",
     ];
 
-    protected override string TryLock => "SELECT pg_try_advisory_lock(96)";
-
     /// <summary>The refused call is the one at which Npgsql gives the insertion the name of the deletion.</summary>
     [SkippableFact]
     public async Task A_refusal_leaves_no_half_prepared_statement_to_a_request()
@@ -309,7 +287,24 @@ public sealed class MariaDriverCheckTests(MariaDatabase database) : DriverCheckT
         "CREATE OR REPLACE FUNCTION count_orders() RETURNS int RETURN (SELECT count(*) FROM orders)",
     ];
 
-    protected override string TryLock => "SELECT GET_LOCK('the job', 0)";
+    /// <summary>MySqlConnector does not show that a command is a release.</summary>
+    [SkippableFact]
+    public async Task A_lock_that_the_run_can_no_longer_release_ends_with_its_connection()
+    {
+        const string TryLock = "SELECT GET_LOCK('the job', 0)";
+        await using Leader leader = await Leader.StartAsync(Database);
+        await using DbConnection own = Database.Connect(), next = Database.Connect();
+        // A pool of its own, because whoever borrows the session next would release the lock.
+        own.ConnectionString += ";Application Name=own";
+        await own.OpenAsync();
+        (await leader.InWork(() => own.ExecuteScalarAsync<bool>(TryLock))).ShouldBeTrue();
+        await EndLeaseAsync(leader);
+
+        await Should.ThrowAsync<FenceRefusedException>(() => leader.InWork(() => own.ExecuteAsync("DO RELEASE_LOCK('the job')")));
+        await own.CloseAsync();
+
+        await Eventually.IsTrueAsync("the lock is free", _ => next.ExecuteScalarAsync<bool>(TryLock));
+    }
 
     [SkippableFact]
     public async Task A_command_can_still_be_cancelled_after_the_lease()

@@ -8,12 +8,14 @@ internal sealed class ReadRetry(ElectionContext context)
     {
         FailureLog? failures = null;
         T result = await context.Runtime.RetryAsync(read, new RetryPolicy { OnRetry = Log }, cancellationToken);
+        context.Family.Outage.OnResponse(context.Runtime.Time);
         if (failures is not null)
             (failures.HasReported ? context.Log : new DetailLog(context.Log)).ObservationGoesOn(context.Name);
         return result;
 
         void Log(LeaderElectionException exception)
         {
+            context.Family.Outage.OnFailure();
             failures ??= new FailureLog(context.Name, context.Log, context.Runtime.Time);
             failures.For(exception).ObservationFailed(context.Name, exception.Message);
         }

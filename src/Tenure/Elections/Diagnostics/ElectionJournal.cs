@@ -88,11 +88,16 @@ internal sealed class ElectionJournal(ElectionContext context)
         if (isFatal) _log.CampaignGivenUp(Name, exception.Message);
         else context.Failures.For(exception).CampaignFailed(Name, exception.Message);
         Instruments.CampaignFailures.Add(1, Tags);
+        context.Family.Outage.OnFailure();
         Health.RequestFailed(exception.Message, isFatal);
     }
 
     /// <summary>The backend has granted a request.</summary>
-    public void Granted() => Health.RequestSucceeded();
+    public void Granted()
+    {
+        context.Family.Outage.OnResponse(context.Runtime.Time);
+        Health.RequestSucceeded();
+    }
 
     public void Elected(Leadership leadership, TimeSpan took)
     {
@@ -121,7 +126,7 @@ internal sealed class ElectionJournal(ElectionContext context)
         Instruments.RenewalDuration.Record(
             took.TotalSeconds,
             new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, isGone ? "gone" : "renewed"));
-        Health.RequestSucceeded();
+        Granted();
     }
 
     public void RenewalFailed(TimeSpan took, Exception exception)
@@ -129,6 +134,7 @@ internal sealed class ElectionJournal(ElectionContext context)
         context.Failures.For(exception).RenewalFailed(Name, exception.Message);
         Starvation.Check();
         Instruments.RenewalDuration.Record(took.TotalSeconds, new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, "failed"));
+        context.Family.Outage.OnFailure();
         Health.RequestFailed(exception.Message, isFatal: false);
     }
 

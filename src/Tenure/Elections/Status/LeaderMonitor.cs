@@ -151,6 +151,7 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
             LeaderInfo? leader = await context.Runtime.WithTimeoutAsync(
                 context.Options.LeaseDuration, backend.GetLeaderAsync, _disposed.Token);
             health.PollSucceeded(leader);
+            context.Family.Outage.OnResponse(context.Runtime.Time);
             // What the observer has reported since the request was sent may be newer than the response.
             Interlocked.CompareExchange(ref _last, new Report(leader, context.Runtime.Time.GetTimestamp()), before);
             OnContact();
@@ -158,6 +159,7 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
         }
         catch (Exception exception)
         {
+            context.Family.Outage.OnFailure();
             if (!IsLeader) health.PollFailed(exception.Message);
         }
     }

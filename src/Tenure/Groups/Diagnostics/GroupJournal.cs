@@ -138,12 +138,14 @@ internal sealed class GroupJournal
     {
         string reason = exception.Message.Replace($"Group '{Name}': ", "", StringComparison.Ordinal);
         Failures.For(exception).GroupRequestFailed(Name, reason);
+        if (exception is not GroupRefusedException) _election.Context.Family.Outage.OnFailure();
         _monitor.RequestFailed(reason, isRefusal: exception is GroupRefusedException);
     }
 
     public void Reached()
     {
         Failures.Recovered(nameof(GroupLogMessages.GroupRequestFailed));
+        _election.Context.Family.Outage.OnResponse(_election.Runtime.Time);
         _monitor.RequestSucceeded();
     }
 

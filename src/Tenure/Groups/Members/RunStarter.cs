@@ -41,6 +41,7 @@ internal sealed class RunStarter(GroupRunner runner, Leadership seat, NameClaim 
     {
         try
         {
+            await FinishRule.PrepareTakeoverAsync(runner.Election, runner.Work.Fences, seat, CancellationToken.None);
             long leadersBelow = await claim.ConfirmAsync(seat.Lost);
             foreach (PartitionRun run in runs) run.Leadership.Token.OtherKindBelow = leadersBelow;
             _firstStep(runs);

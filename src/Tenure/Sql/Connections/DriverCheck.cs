@@ -36,7 +36,8 @@ internal static class DriverCheck
         _waiting = null;
         if (CheckedRun(activity.Name) is not { } run) return ActivitySamplingResult.None;
         SqlProvider driver = DriverOf(activity.Source)!;
-        if (run.IsOver && driver.PrepareStop(clearsPools: run.IsFirstStop())) run.ThrowIfOver("The connection cannot run a command");
+        if (activity.Source.Name == "Npgsql") run.WhenEnding(NpgsqlStatements.ListenDuringEnd);
+        if (run.IsOver) StopUnlessFinishing(run, driver, text);
         if (AtomicTransaction.Of(run.Effect) is not { IsOpen: true, HasCommitted: false } atomic) return ActivitySamplingResult.None;
 
         Exception? refusal = atomic.Outside.FindRefusal(text);
@@ -44,6 +45,20 @@ internal static class DriverCheck
         if (refusal is null && text is not null) return ActivitySamplingResult.None;
         _waiting = atomic.Outside;
         return ActivitySamplingResult.PropagationData;
+    }
+
+    private static void StopUnlessFinishing(RunContext run, SqlProvider driver, string? text)
+    {
+        if (driver.Activities == "Npgsql") NpgsqlStatements.ListenDuringEnd(run);
+        if (Releases.Admit(text, driver.Activities!, run) || driver.IsCleaningUp()) return;
+        try
+        {
+            run.ThrowIfOver("The connection cannot run a command");
+        }
+        catch (Exception refusal)
+        {
+            if (driver.PrepareStop(clearsPools: text is null && (refusal is not FenceRefusedException || run.IsFirstStop()))) throw;
+        }
     }
 
     private static void OnStarted(Activity command)

@@ -4,12 +4,14 @@ namespace Tenure;
 
 /// <summary>
 /// Shows the text of Npgsql's next command before it is sent, which its activity does not. Npgsql writes this event on the same
-/// thread, just before it starts that activity. Requests pay for the events too, so they are on only during atomic runs.
+/// thread, just before it starts that activity. Requests pay for the events too, so they are on only during atomic runs,
+/// and for a while after a run has failed or has outlasted its leadership.
 /// </summary>
 internal sealed class NpgsqlStatements : EventListener
 {
     private static readonly Lock Gate = new();
     private static NpgsqlStatements? _listener;
+    private static Timer? _afterEnd;
     private static int _runs;
 
     [ThreadStatic]
@@ -30,6 +32,28 @@ internal sealed class NpgsqlStatements : EventListener
             _runs += change;
             if (_runs > 0) _listener ??= new();
             else Interlocked.Exchange(ref _listener, null)?.Dispose();
+        }
+    }
+
+    /// <summary>Shows the <see cref="Releases"/> of a run that is over, or soon will be.</summary>
+    public static void ListenDuringEnd(RunContext run)
+    {
+        lock (Gate)
+        {
+            if (_afterEnd is null) CountRuns(1);
+            // The timer must not keep the run's flow alive.
+            using (ExecutionContext.SuppressFlow()) _afterEnd ??= new(StopListening);
+            _afterEnd.Change(run.Services!.Candidate.Options.DrainTimeout + TimeSpan.FromMinutes(1), Timeout.InfiniteTimeSpan);
+        }
+
+        static void StopListening(object? timer)
+        {
+            lock (Gate)
+            {
+                if (timer != _afterEnd) return;
+                Interlocked.Exchange(ref _afterEnd, null)!.Dispose();
+                CountRuns(-1);
+            }
         }
     }
 

@@ -172,8 +172,8 @@ internal class WorkConnection : DbConnection
 
         SqlFence fence = FenceOf(run);
         SqlProvider provider = fence.Row(Driver, run.Token).Provider;
-        if (run.IsOver && run.IsFirstStop()) provider.PrepareStop(clearsPools: true);
-        run.ThrowIfOver("The DbConnection cannot run a command");
+        bool isRelease = Releases.Admit(command, run);
+        if (!isRelease) run.ThrowIfOver("The DbConnection cannot run a command");
         string text = command.CommandText;
         string code = StatementText.CodeOf(text, provider.HasBackslashEscapes);
         bool writes = command.CommandType != CommandType.Text || StatementText.Writes(text, provider.HasBackslashEscapes);
@@ -194,7 +194,7 @@ internal class WorkConnection : DbConnection
         if (command.Transaction is not null)
             return TransactionStatements.FindControl(code) is { } verb ? throw CannotRun($"{verb} in a transaction") : null;
         if (_transaction is { HasEnded: false }) throw CannotRun("a command after its transaction has lost its connection");
-        if (SessionStatements.ChangesNoData(text)) return null;
+        if (isRelease || SessionStatements.ChangesNoData(text)) return null;
         // An atomic run may read a second database. On SQLite, a fenced read would wait for every writer.
         if (!writes && (!provider.FunctionsCanWrite || AtomicTransaction.Of(run.Effect) is not null))
         {

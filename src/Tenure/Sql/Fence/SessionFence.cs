@@ -94,9 +94,10 @@ internal sealed class SessionFence(FenceRow row, FencingToken token)
     private bool MayCommit(RunContext run)
     {
         if (CheckedTransaction.OpenOn(row.Connection) is not null) return true;
-        run.ThrowIfOver("The connection cannot commit");
         using DbConnection? reader = row.Provider.CopyBesideCommit(row.Connection);
-        if (reader is null) return true;
+        // Without a write-ahead log, the commit excludes all readers, so only the lease can show that nobody has followed.
+        if (reader is null) return run.IsOver ? throw run.Refuse("The connection cannot commit") : true;
+        run.ThrowIfOver("The connection cannot commit");
         reader.Open();
         try
         {

@@ -14,6 +14,9 @@ internal sealed class SpareConnection(SqlFence fence, DatabaseFence database)
     /// <summary>How long a call waits for the pool. It exceeds the time that a former leader's transactions have to finish.</summary>
     private static readonly TimeSpan PoolTime = TimeSpan.FromMilliseconds(2 * FenceTable.WaitTimeout);
 
+    /// <summary>The same for a read of the fence, whose caller may itself hold the pool's last connection.</summary>
+    private static readonly TimeSpan ReadPoolTime = TimeSpan.FromMilliseconds(20);
+
     private readonly SemaphoreSlim _turn = new(1);
     private int _opening;
 
@@ -31,33 +34,43 @@ internal sealed class SpareConnection(SqlFence fence, DatabaseFence database)
         _identity ??= await ReadIdentityAsync(pooled, cancellationToken);
 
     /// <summary>Runs a raise. If it waits for the pool, this ends the former leaders' transactions meanwhile.</summary>
-    public Task<T> RaiseAsync<T>(IReadOnlyList<FencingToken> tokens, Func<Task<T>> raise) => RunBesideAsync(raise, async (spare, over) =>
-    {
-        foreach (FencingToken token in tokens)
+    public Task<T> RaiseAsync<T>(IReadOnlyList<FencingToken> tokens, Func<Task<T>> raise) =>
+        RunBesideAsync(raise, PoolTime, async (spare, over) =>
         {
-            FenceRow row = fence.Row(spare, token);
-            await row.EndAsync(await row.HoldersAsync(token, over), token, over);
-        }
-    });
+            foreach (FencingToken token in tokens)
+            {
+                FenceRow row = fence.Row(spare, token);
+                await row.EndAsync(await row.HoldersAsync(token, over), token, over);
+            }
+        });
 
     /// <inheritdoc cref="IMultiElectionFence.PeekTokensAsync"/>
-    public async Task<List<FencingToken>> PeekTokensAsync(CancellationToken cancellationToken)
+    public async Task<List<FencingToken>> PeekTokensAsync(CancellationToken cancellationToken) =>
+        await ReadAsync(fence.ListTokensAsync, PoolTime, cancellationToken) ?? [];
+
+    /// <summary>Reads with whichever connection responds first. Returns the default value if only a work knows the database.</summary>
+    public Task<T?> ReadAsync<T>(Func<DbConnection, CancellationToken, Task<T>> read, CancellationToken cancellationToken) =>
+        ReadAsync(read, ReadPoolTime, cancellationToken).WaitAsync(cancellationToken);
+
+    private async Task<T?> ReadAsync<T>(
+        Func<DbConnection, CancellationToken, Task<T>> read, TimeSpan poolTime, CancellationToken cancellationToken)
     {
-        TaskCompletionSource<List<FencingToken>> spared = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<T?> spared = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         // Oracle's driver blocks while it waits for its pool, and a wait that is cancelled keeps the next one from waking up.
-        Task<List<FencingToken>> pooled = RunBesideAsync(
-            () => Task.Run(() => database.ListTokensAsync(cancellationToken), cancellationToken),
-            async (spare, over) => spared.SetResult(await fence.ListTokensAsync(spare, over)));
+        Task<T?> pooled = RunBesideAsync(
+            () => Task.Run(() => database.UseAsync((_, open) => read(open, cancellationToken), cancellationToken), cancellationToken),
+            poolTime,
+            async (spare, over) => spared.SetResult(await read(spare, over)));
         _ = pooled.ContinueWith(ended => ended.Exception, TaskScheduler.Default);
         return await await Task.WhenAny(pooled, spared.Task);
     }
 
-    private async Task<T> RunBesideAsync<T>(Func<Task<T>> pooled, Func<DbConnection, CancellationToken, Task> action)
+    private async Task<T> RunBesideAsync<T>(Func<Task<T>> pooled, TimeSpan poolTime, Func<DbConnection, CancellationToken, Task> action)
     {
         CallerContext.Leave();
         using CancellationTokenSource over = new();
-        _ = UseIfPoolIsSlowAsync(action, over.Token);
+        _ = UseIfPoolIsSlowAsync(action, poolTime, over.Token);
         try
         {
             return await pooled();
@@ -69,9 +82,9 @@ internal sealed class SpareConnection(SqlFence fence, DatabaseFence database)
     }
 
     /// <summary>The call that uses the pool reports any error that lasts.</summary>
-    private async Task UseIfPoolIsSlowAsync(Func<DbConnection, CancellationToken, Task> action, CancellationToken over)
+    private async Task UseIfPoolIsSlowAsync(Func<DbConnection, CancellationToken, Task> action, TimeSpan poolTime, CancellationToken over)
     {
-        do await Task.Delay(PoolTime, over).SuppressThrowing();
+        do await Task.Delay(poolTime, over).SuppressThrowing();
         while (!over.IsCancellationRequested && Volatile.Read(ref _opening) == 0);
         if (!over.IsCancellationRequested) await UseAsync(action, over).SuppressThrowing();
     }

@@ -23,6 +23,9 @@ public sealed partial class SqlFence
     /// <summary>Null if the fence creates its tables whenever they are missing.</summary>
     internal SeenTables? Seen { get; set; }
 
+    /// <summary>Null before the first connection.</summary>
+    internal SqlProvider? LastProvider => (_table ?? _sharedTable)?.Provider;
+
     private FenceRowKind RowKind => IsGroup ? FenceRowKind.Partition : FenceRowKind.Election;
 
     /// <summary>Returns the row that checks a token.</summary>

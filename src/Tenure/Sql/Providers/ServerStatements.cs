@@ -16,6 +16,9 @@ internal abstract class ServerStatements
 
     protected abstract int DefaultPort { get; }
 
+    /// <summary>Selects the text of an <see cref="IdleSession"/>: 1 if it blocks others or else 0, and then its name.</summary>
+    public virtual string? FindIdleSession(long seconds) => null;
+
     /// <summary>Whether a statement is not permitted or not supported, by the classes of the SQL standard.</summary>
     public virtual bool IsRefusal(DbException exception) => exception.SqlState is ['4', '2', ..] or ['0', 'A', ..];
 

@@ -44,8 +44,14 @@ internal abstract partial class SqlProvider
     public virtual string? Activities => null;
 
     /// <summary>Precedes the refusal of a command in its activity. Returns false if that would do harm, so that it must run.</summary>
-    /// <param name="clearsPools">The run may hold a lock in a session, and can no longer release it. So that session must end.</param>
+    /// <param name="clearsPools">The command's text is unknown. It may release a lock, whose session must then end instead.</param>
     public virtual bool PrepareStop(bool clearsPools) => true;
+
+    /// <summary>Whether the driver itself sends the command whose activity starts, to cancel or to roll back.</summary>
+    public virtual bool IsCleaningUp() => false;
+
+    /// <summary>Returns a transient error of the driver's own class; null if that has no public constructor.</summary>
+    public virtual DbException? TransientError(string message, Exception cause) => null;
 
     /// <summary>Whether closing the connection deletes its database.</summary>
     public virtual bool IsTemporary(DbConnection connection) => false;

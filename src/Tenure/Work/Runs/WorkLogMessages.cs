@@ -22,6 +22,18 @@ internal static partial class WorkLogMessages
         + "A constructor or a factory blocks: move what it waits for into the work")]
     public static partial void CreationHangs(this ILogger logger, string election, string service, TimeSpan limit, long token);
 
+    [LoggerMessage(545, LogLevel.Information,
+        "Election '{Election}': the lease of token {Token} has ended, but nobody has replaced it, so its work may finish its writes")]
+    public static partial void LeaderFinishes(this ILogger logger, string election, long token);
+
+    [LoggerMessage(546, LogLevel.Information, "Election '{Election}': after an outage, a former leader has {Limit} to finish its writes")]
+    public static partial void FormerLeaderAwaited(this ILogger logger, string election, TimeSpan limit);
+
+    [LoggerMessage(547, LogLevel.Warning,
+        "Election '{Election}': {Session} has been idle in a transaction since before the takeover, and its locks block other "
+        + "sessions. If it belongs to a paused replica, end it. Tenure does that by itself for a context or an injected DbConnection")]
+    public static partial void LocksAbandoned(this ILogger logger, string election, string session);
+
     [LoggerMessage(581, LogLevel.Warning, "Election '{Election}': a work and its filter have both thrown, and this is the later exception")]
     public static partial void SecondException(this ILogger logger, string election, Exception exception);
 }

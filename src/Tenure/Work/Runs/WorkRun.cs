@@ -74,6 +74,9 @@ internal sealed class WorkRun : IDisposable
     /// <summary>Whether the work has to end.</summary>
     public bool IsCancelled => _cancellation?.IsCancelled ?? Leadership.Lost.IsCancellationRequested;
 
+    /// <summary>Whether the work has failed, or its owner has cancelled it, as after a timeout.</summary>
+    public bool IsAborted { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether the work's filters and constructors have ended before any cancellation.</summary>
     public bool HasStartedInTime { get; set; }
 
@@ -95,8 +98,11 @@ internal sealed class WorkRun : IDisposable
     public Task<WorkOutcome> ExecuteAsync(Func<CancellationToken, Task> work) => ExecuteCoreAsync(scopes: null, (_, token) => work(token));
 
     /// <summary>Cancels the work of a run that was created with a stop, and waits for the callbacks of its token.</summary>
-    public Task CancelAsync() =>
-        _cancellation?.CancelAsync() ?? throw new InvalidOperationException("Only the end of its leadership cancels this run.");
+    public Task CancelAsync()
+    {
+        IsAborted = true;
+        return _cancellation?.CancelAsync() ?? throw new InvalidOperationException("Only the end of its leadership cancels this run.");
+    }
 
     /// <summary>Creates runs that are cancelled with this one, and that can also end one by one.</summary>
     /// <param name="count">At least one.</param>
@@ -168,6 +174,7 @@ internal sealed class WorkRun : IDisposable
         catch (Exception exception)
         {
             outcome = WorkOutcome.Of(exception);
+            IsAborted = true;
         }
 
         return scope is null ? outcome : await EndAsync(scope, outcome);

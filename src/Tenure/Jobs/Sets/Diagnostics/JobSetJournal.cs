@@ -29,6 +29,7 @@ internal sealed class JobSetJournal(LeaderElection set)
         string cause = isTransient ? reason.Replace(job, "", StringComparison.Ordinal) : reason;
         Failures.For(cause).JobUnavailable(set.Name, job, reason, exception is LeaderElectionException ? null : exception);
         if (isTransient) set.Health.PollFailed(reason);
+        if (isTransient) set.Context.Family.Outage.OnFailure();
         return hasCampaigned
             ? new(ElectionProblem.ServiceUnreachable, reason)
             : new(JobFinding.Unreadable, $"the job's record cannot be used: {reason}");

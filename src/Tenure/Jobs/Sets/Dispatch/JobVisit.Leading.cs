@@ -69,6 +69,10 @@ internal sealed partial class JobVisit : IScheduleOwner
 
     private async Task LeadAsync(Leadership leadership, CancellationToken stopping)
     {
+        // A run whose result this replica knows has ended here.
+        bool isOwnRun = _record.Known.LastEnded is { } own && own.Started == _record.Known.State?.Last?.Started;
+        if (_record.HasOpenRun && !isOwnRun)
+            await FinishRule.PrepareTakeoverAsync(dispatcher.Set, dispatcher.Site.Fences, leadership, stopping);
         _leadingSince = Runtime.Time.GetTimestamp();
         SchedulePlan plan = _record.Known.Rules!.Plan;
         ScheduleRunner runner = new(this, _record.Candidate, job.Definition.Options, dispatcher.Clock, plan)

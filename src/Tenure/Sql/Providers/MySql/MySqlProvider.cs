@@ -61,13 +61,20 @@ internal sealed class MySqlProvider : SqlProvider
 
     public override string Activities => "MySqlConnector";
 
-    /// <remarks>It cancels a command, and ends a <c>TransactionScope</c>, with commands that only the stack reveals in time.</remarks>
     public override bool PrepareStop(bool clearsPools)
     {
         if (clearsPools) Type.GetType("MySqlConnector.MySqlConnection, MySqlConnector")?.GetMethod("ClearAllPools")?.Invoke(null, []);
+        return !IsCleaningUp();
+    }
+
+    /// <remarks>Only the stack reveals these commands in time.</remarks>
+    public override bool IsCleaningUp()
+    {
         string stack = Environment.StackTrace;
-        return !stack.Contains("MySqlConnection.Cancel(", StringComparison.Ordinal)
-            && !stack.Contains("MySqlConnector.Core.EnlistedTransactionBase.", StringComparison.Ordinal);
+        return stack.Contains("MySqlConnection.Cancel(", StringComparison.Ordinal)
+            || stack.Contains("MySqlConnector.Core.EnlistedTransactionBase.", StringComparison.Ordinal)
+            || stack.Contains("RelationalTransaction.RollbackToSavepoint", StringComparison.Ordinal)
+            || stack.Contains("MySqlTransaction.ExecuteSavepointAsync(", StringComparison.Ordinal);
     }
 
     public override bool MatchesConnection(string typeName) => typeName is "MySqlConnection";

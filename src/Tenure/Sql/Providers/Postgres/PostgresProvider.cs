@@ -162,6 +162,9 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override bool PrepareStop(bool clearsPools) => NpgsqlPool.TryClearAll(onlyIfPreparing: !clearsPools);
 
+    public override DbException? TransientError(string message, Exception cause) => Type.GetType("Npgsql.NpgsqlException, Npgsql")
+        ?.GetConstructor([typeof(string), typeof(Exception)])?.Invoke([message, new TimeoutException(cause.Message, cause)]) as DbException;
+
     public override void ClearPool(DbConnection connection) => NpgsqlPool.Clear(connection);
 
     public override Task ReloadTypesAsync(DbConnection connection, CancellationToken cancellationToken) =>

@@ -12,4 +12,15 @@ internal sealed class PostgresServerStatements : ServerStatements
         """;
 
     protected override int DefaultPort => 5432;
+
+    /// <remarks>To wait for an advisory lock for hours is normal.</remarks>
+    public override string FindIdleSession(long seconds) => $"""
+        SELECT concat(
+            EXISTS (SELECT FROM pg_stat_activity WHERE CASE WHEN wait_event_type = 'Lock' AND wait_event <> 'advisory'
+                THEN idle.pid = ANY (pg_blocking_pids(pid)) END)::integer,
+            'the database session ', idle.pid, ' from ' || host(idle.client_addr))
+        FROM pg_stat_activity AS idle WHERE idle.datname = current_database() AND idle.state = 'idle in transaction'
+            AND idle.state_change < now() - interval '{seconds} seconds'
+        ORDER BY 1 DESC LIMIT 1
+        """;
 }

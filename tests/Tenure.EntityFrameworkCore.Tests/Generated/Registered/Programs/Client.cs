@@ -37,12 +37,12 @@ internal sealed class Execution(Plan plan, Lane lane, Attempt? attempt, Cancella
     /// <summary>Those that the program has written inside <see cref="Leadership.Suppress"/>.</summary>
     public ConcurrentQueue<int> DeliberateMemos { get; } = [];
 
-    /// <summary>Runs a command that must not start after the lease has ended.</summary>
+    /// <summary>Runs a command that must not start once the lease has ended, and a successor has raised the fence.</summary>
     public async Task<int> RequireLeaseAsync(Func<Task<int>> command)
     {
-        bool wasDeposed = attempt?.IsDeposed == true;
+        bool wasReplaced = attempt is { IsDeposed: true, AtTakeover: not null };
         int result = await command();
-        if (wasDeposed) attempt!.Report("not-stopped", "has run a command after the end of its lease");
+        if (wasReplaced) attempt!.Report("not-stopped", "has run a command after the takeover");
         return result;
     }
 
