@@ -90,8 +90,11 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         ContextState.Find(eventData.Context)?.MarkedBy?.FindUnmark(connection, willClose: true);
 
     /// <summary>Whether an interceptor of the application prepares each session, and so may choose a tenant's schema.</summary>
-    public static bool HasSessionSetup(DbContext context) =>
-        ContextFences.IsIntercepted<IDbConnectionInterceptor>(context, nameof(ConnectionOpened));
+    public static bool HasSessionSetup(DbContext context) => SessionSetupOf(context) != "";
+
+    /// <summary>Names those interceptors.</summary>
+    public static string SessionSetupOf(DbContext context) => string.Join(
+        " and ", ContextFences.Intercepting<IDbConnectionInterceptor>(context, nameof(ConnectionOpened)).Select(type => type.DisplayName()));
 
     /// <summary>Returns what must follow an opening by EF Core; null if there is nothing to do.</summary>
     private Func<Task>? FindPreparation(DbConnection connection, DbContext? context, CancellationToken cancellationToken)
@@ -101,7 +104,8 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         state.IsKeptOpen |= !isForFencedTransaction && !EntityFrameworkInternals.IsExecuting(context!);
         state.IsOpening = false;
         state.MayHaveChangedSchema = false;
-        bool needsRaise = leader.NeedsRaise(connection);
+        bool onlyReads = !state.IsKeptOpen && !isForFencedTransaction && !EntityFrameworkInternals.IsSaving(context!);
+        bool needsRaise = leader.NeedsRaise(connection, onlyReads);
         state.MayHaveChangedSchema = !needsRaise && HasSessionSetup(context!);
         // SQLite lets Dapper write while a query of the context is open, and its fence costs no round trip.
         bool needsFence = state.IsKeptOpen || Providers.Find(context!) is { Server: null };
@@ -112,7 +116,7 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
             CallerContext.Leave();
             try
             {
-                if (needsRaise) await leader.RaiseAsync(connection, cancellationToken);
+                if (needsRaise) await leader.RaiseAsync(connection, onlyReads, cancellationToken);
                 state.MayHaveChangedSchema = HasSessionSetup(context!);
                 if (needsFence) await leader.FenceSessionAsync(connection, willRemove: true, cancellationToken);
             }
@@ -139,10 +143,10 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
 
         if (leader.State.IsOpening || !provider.AllowsAsyncInOpenEvent) return;
         // This event has to block, so it does not repeat the host's raise.
-        bool needsRaise = !leader.Fence.HasRaised(connection, leader.Token) && leader.NeedsRaise(connection);
+        bool needsRaise = !leader.Fence.HasRaised(connection, leader.Token) && leader.NeedsRaise(connection, onlyReads: false);
         try
         {
-            if (needsRaise) Synchronously.Run(() => leader.RaiseAsync(connection, CancellationToken.None));
+            if (needsRaise) Synchronously.Run(() => leader.RaiseAsync(connection, onlyReads: false, CancellationToken.None));
             if (FencedConnection.Find(connection)?.IsOpeningFenced != true)
                 Synchronously.Run(() => leader.FenceSessionAsync(connection, willRemove: false, CancellationToken.None));
         }

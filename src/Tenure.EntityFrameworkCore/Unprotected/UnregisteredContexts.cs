@@ -56,7 +56,7 @@ internal sealed class UnregisteredContexts : IObserver<DiagnosticListener>, IObs
     {
         DbConnection connection = (DbConnection)sender;
         if (change.CurrentState != ConnectionState.Open || Caller is not { Token: var token } run) return;
-        SqlProvider? provider = SqlProviders.All.FirstOrDefault(each => each.MatchesConnection(connection.GetType().Name));
+        SqlProvider? provider = SqlProviders.Find(connection);
         if (provider is null || provider.IsExperimental || (provider.Enlists && SessionFence.IsInScope)) return;
         if (FencedConnection.Find(connection) is { IsOpeningFenced: true } or { Working: not null }) return;
         if (FencedContexts.Of(run.Services!)?.FenceAt(connection, provider, run) is not { } fence) return;
@@ -64,7 +64,7 @@ internal sealed class UnregisteredContexts : IObserver<DiagnosticListener>, IObs
         {
             // In a tenant's own database, this may be the leadership's first connection.
             if (!fence.HasRaised(connection, token))
-                Synchronously.Run(() => fence.TryRaiseAsync(connection, token, CancellationToken.None));
+                Synchronously.Run(() => fence.TryRaiseAsync(connection, token, createsTables: true, CancellationToken.None));
             Synchronously.Run(() => SessionFence.AddAsync(
                 fence.Row(connection, token), run, () => Caller?.Token == token, willRemove: false, CancellationToken.None));
         }

@@ -34,8 +34,8 @@ internal static partial class Releases
     private static bool Match(string text, string? driver, bool orRollback)
     {
         if (!orRollback && !CallOfUnlock().IsMatch(text)) return false;
-        string[] statements = StatementText.CodeOf(text, hasBackslashEscapes: driver?.StartsWith("MySql", StringComparison.Ordinal) == true)
-            .Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        bool hasBackslashEscapes = driver?.StartsWith("MySql", StringComparison.Ordinal) == true;
+        string[] statements = StatementText.StatementsOf(StatementText.CodeOf(text, hasBackslashEscapes));
         return statements is not [] && statements.All(each => IsUnlock(each) || (orRollback && Rollback().IsMatch(each)));
 
         static bool IsUnlock(string code) => StartOfQuery().IsMatch(code) && CallOfUnlock().IsMatch(code) && !MayWrite().IsMatch(code);

@@ -14,9 +14,24 @@ internal sealed partial class FenceRow
     /// <summary>Returns null for a missing table, on a database where a failed read would abort the caller's transaction.</summary>
     public async Task<bool?> CannotRaiseAsync(CancellationToken cancellationToken)
     {
-        if (table.CannotRaise is not { } query) return false;
+        if (table.CannotRaise is not { } query) return Provider.IsReadOnly(connection);
         await using DbCommand command = Command(query);
         return await command.ExecuteScalarAsync(cancellationToken) is { } value and not DBNull ? Convert.ToBoolean(value, null) : null;
+    }
+
+    /// <summary>Returns false for a replica, and if the table is missing or hidden from this user. It creates nothing.</summary>
+    public async Task<bool> HasWritableTableAsync(CancellationToken cancellationToken)
+    {
+        if (await CannotRaiseAsync(cancellationToken) != false) return false;
+        try
+        {
+            await ReadAsync(cancellationToken);
+            return true;
+        }
+        catch (FenceException exception)
+        {
+            return exception.InnerException is null;
+        }
     }
 
     /// <summary>Returns false if the options forbid it.</summary>

@@ -19,6 +19,15 @@ internal abstract partial class SqlProvider
     /// <summary>Whether the driver runs a command in autocommit mode if its transaction was rolled back.</summary>
     public virtual bool IgnoresEndedTransaction => false;
 
+    /// <summary>Whether <c>SET LOCAL</c> ends with its transaction.</summary>
+    public virtual bool HasLocalSettings => false;
+
+    /// <summary>Whether the statements of a command outside a transaction commit one by one, instead of together.</summary>
+    public virtual bool CommitsEachStatement => true;
+
+    /// <summary>Returns the application's function that the connection's data source calls for a session, if it has one.</summary>
+    public virtual Delegate? FindInitializer(DbConnection connection) => null;
+
     /// <summary>Whether a handler of the open event can run asynchronous commands, and wait for them.</summary>
     public virtual bool AllowsAsyncInOpenEvent => true;
 
@@ -52,6 +61,9 @@ internal abstract partial class SqlProvider
 
     /// <summary>Returns a transient error of the driver's own class; null if that has no public constructor.</summary>
     public virtual DbException? TransientError(string message, Exception cause) => null;
+
+    /// <summary>Whether the connection string forbids all writes, on a database that has no query for that.</summary>
+    public virtual bool IsReadOnly(DbConnection connection) => false;
 
     /// <summary>Whether closing the connection deletes its database.</summary>
     public virtual bool IsTemporary(DbConnection connection) => false;

@@ -59,6 +59,8 @@ internal sealed class MySqlProvider : SqlProvider
 
     public override bool CatalogTakesSnapshot => true;
 
+    public override Delegate? FindInitializer(DbConnection connection) => MySqlSession.FindInitializer(connection);
+
     public override string Activities => "MySqlConnector";
 
     public override bool PrepareStop(bool clearsPools)
