@@ -17,7 +17,7 @@ internal sealed partial class LeaderContext
     public bool NeedsRaise(DbConnection connection, bool onlyReads) =>
         (state.MayHaveChangedSchema || !Visited.Contains(connection, onlyReads))
         && !IsInFencedTransaction(connection)
-        && run.Leadership.Left > TimeSpan.Zero;
+        && (run.Leadership.Left > TimeSpan.Zero || (!run.IsStopped && (state.MayHaveChangedSchema || !fence.HasRaised(connection, Token))));
 
     public async Task RaiseAsync(DbConnection connection, bool onlyReads, CancellationToken cancellationToken)
     {

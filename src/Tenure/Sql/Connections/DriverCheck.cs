@@ -40,7 +40,8 @@ internal static class DriverCheck
         _waiting = null;
         if (CheckedRun(activity.Name) is not { } run) return ActivitySamplingResult.None;
         SqlProvider driver = DriverOf(activity.Source)!;
-        if (run.IsOver && driver.PrepareStop(clearsPools: run.IsFirstStop())) run.ThrowIfOver("The connection cannot run a command");
+        if (activity.Source.Name == "Npgsql") run.WhenEnding(NpgsqlStatements.ListenDuringEnd);
+        if (run.IsOver) StopUnlessFinishing(run, driver, text);
         AtomicTransaction? atomic = AtomicTransaction.Of(run.Effect);
         if (atomic is null) run.HasSentCommands = true;
         if (atomic is not { IsOpen: true, HasCommitted: false }) return ActivitySamplingResult.None;
@@ -49,6 +50,20 @@ internal static class DriverCheck
         if (refusal is not null && driver.PrepareStop(clearsPools: false)) throw refusal;
         _waiting = atomic.Outside;
         return ActivitySamplingResult.PropagationData;
+    }
+
+    private static void StopUnlessFinishing(RunContext run, SqlProvider driver, string? text)
+    {
+        if (driver.Activities == "Npgsql") NpgsqlStatements.ListenDuringEnd(run);
+        if (Releases.Admit(text, driver.Activities!, run) || driver.IsCleaningUp()) return;
+        try
+        {
+            run.ThrowIfOver("The connection cannot run a command");
+        }
+        catch (Exception refusal)
+        {
+            if (driver.PrepareStop(clearsPools: text is null && (refusal is not FenceRefusedException || run.IsFirstStop()))) throw;
+        }
     }
 
     private static void OnStarted(Activity command)

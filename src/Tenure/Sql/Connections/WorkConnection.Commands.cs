@@ -26,8 +26,8 @@ internal partial class WorkConnection
 
         SqlFence fence = FenceOf(run);
         SqlProvider provider = fence.Row(Driver, run.Token).Provider;
-        if (run.IsOver && run.IsFirstStop()) provider.PrepareStop(clearsPools: true);
-        run.ThrowIfOver("The DbConnection cannot run a command");
+        bool isRelease = Releases.Admit(command, run);
+        if (!isRelease) run.ThrowIfOver("The DbConnection cannot run a command");
         string code = StatementText.CodeOf(command.CommandText, provider.HasBackslashEscapes);
         bool writes = command.CommandType != CommandType.Text || StatementText.Writes(code);
         if (atomic is not null)
@@ -50,7 +50,7 @@ internal partial class WorkConnection
             throw CannotRun($"a command after its transaction has lost its connection. {UseMethods}");
         command.Transaction = _transaction is { HasEnded: false } unfenced ? unfenced.Driver : foreign;
         // The driver has the better message for a closed connection.
-        if (SessionStatements.ChangesNoData(code) || Driver.State == ConnectionState.Closed) return null;
+        if (isRelease || SessionStatements.ChangesNoData(code) || Driver.State == ConnectionState.Closed) return null;
         bool isEnlisted = call.IsInScope && provider.Enlists;
         bool isInTransaction = isEnlisted || command.Transaction is not null;
         if (!isInTransaction && TransactionStatements.FindUnfit(code) is { } unfit) throw CannotRun(unfit);
