@@ -25,7 +25,7 @@ public sealed partial class TidyTests
         "tests/Tenure.AspNetCore.Tests/Routing/UnservedRequestTests.cs", // In the stand-in for an earlier version's timeout.
         "tests/Tenure.EntityFrameworkCore.Tests/Interleavings/Rival.cs", // Between two reads of the server's locks.
         // In the tutorial's slow job.
-        "tests/Released/adccc3f4/examples.txt", "tests/Tenure.Examples.Tests/Start/TutorialClasses.cs",
+        "tests/Released/c3cbb4d4/examples.txt", "tests/Tenure.Examples.Tests/Start/TutorialClasses.cs",
         // In the code that is analyzed.
         "tests/Tenure.Analyzers.Tests/IgnoredLossTests.cs", "tests/Tenure.Analyzers.Tests/SwallowedLossTests.cs",
     ];

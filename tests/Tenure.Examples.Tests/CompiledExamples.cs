@@ -41,9 +41,11 @@ internal static class CompiledExamples
             .RunWhileLeader<ReportWork>();
     }
 
-    private abstract class ReportWork : ILeaderWork
+    public static void UseConsul(WebApplicationBuilder builder)
     {
-        public abstract Task RunAsync(Leadership leadership, CancellationToken lost);
+        builder.Services.AddLeaderElection("report")
+            .UseConsul("http://127.0.0.1:8500")
+            .RunWhileLeader<ReportWork>();
     }
 
     record Report(long Id, [property: Precision(6)] DateTimeOffset Night, int Process);
@@ -57,10 +59,10 @@ internal static class CompiledExamples
 
         internal sealed class Report(ILogger<Report> logger) : ILeaderWork
         {
-            public async Task RunAsync(Leadership leadership, CancellationToken lost)
+            public Task RunAsync(Leadership leadership, CancellationToken lost)
             {
                 logger.LogInformation("Leading with token {Token}", leadership.Token.Number);
-                await Task.Delay(Timeout.Infinite, lost);   // your work, until this pod no longer leads
+                return Task.CompletedTask;   // your work, which must stop when lost is cancelled
             }
         }
     }
@@ -91,7 +93,6 @@ internal static class CompiledExamples
                 byte[] last = await report.ReadAsync(lost) ?? [];   // null: nobody has written yet
                 byte[] next = [.. last, .. "one more line\n"u8];
                 await report.WriteAsync(next, leadership.Token, lost);
-                await Task.Delay(Timeout.Infinite, lost);
             }
         }
     }

@@ -17,6 +17,8 @@ public sealed class ShopContext(DbContextOptions<ShopContext> options) : DbConte
 
     public DbSet<Tenant> Tenants => Set<Tenant>();
 
+    internal DbSet<JobSetting> JobSettings => Set<JobSetting>();
+
     protected override void OnModelCreating(ModelBuilder modelBuilder) =>
         modelBuilder.Entity<Cart>().ToTable("carts").Property(cart => cart.IsAbandoned).HasColumnName("abandoned");
 }
@@ -29,7 +31,7 @@ public sealed record Invoice(long Id = 0, long CustomerId = 0, DateTimeOffset Ti
 
 public sealed record Shipment(long Id = 0, long OrderId = 0);
 
-public sealed record Tenant(string Id);
+public sealed record Tenant(string Id, string? Cron = null, string? TimeZone = null);
 
 public sealed class Order
 {

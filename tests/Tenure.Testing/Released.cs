@@ -14,6 +14,9 @@ public sealed record Released(string Commit)
     /// <summary>Version 0.1.878, whose backups name no end of a log.</summary>
     public static Released Version878 { get; } = new("8227fb2");
 
+    /// <summary>Version 0.1.1212, whose atomic jobs skipped missed ticks. It stored no applications, reserves or whole jobs.</summary>
+    public static Released Version1212 { get; } = new("adccc3f4");
+
     /// <summary>The commit whose data tools/release/keep-release.sh is keeping; null in a run of the tests.</summary>
     public static string? Keeping { get; } = Environment.GetEnvironmentVariable("TENURE_KEEP");
 

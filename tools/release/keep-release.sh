@@ -2,10 +2,12 @@
 # keep-release.sh [PART...]: fills tests/Released/COMMIT for the commit in tests/Released/upgrade-from. It holds what users of
 # that commit have on their disks, what every later version must find in it, and what the commit promised. The parts are
 # listed in the last lines; by default it makes all.
-# It runs the tests that ./test all has built, with their servers. It also needs pg_virtualenv (postgresql-common) and sqlite3,
-# and the ports 20941 to 20948 of 127.0.0.1.
+# It runs the tests that ./test all has built, with their servers. It also needs pg_virtualenv (postgresql-common), sqlite3 and
+# etcdctl, and the ports 20941 to 20948 of 127.0.0.1.
 set -eu
 
+# Without it, the loops that wait for a member would never end.
+command -v etcdctl >/dev/null || { echo "This needs etcdctl: install the package etcd-client." >&2 && exit 1; }
 [ -n "${PG_CLUSTER_CONF_ROOT:-}" ] || exec pg_virtualenv -t "$0" "$@"
 root=$(readlink -f -- "$(dirname -- "$(readlink -f -- "$0")")/../..")
 release=$(cat "$root/tests/Released/upgrade-from")
@@ -138,7 +140,7 @@ databases() {
     # One process for each, because a beacon keeps its port until its process ends.
     for kind in postgres mysql sqlite; do
         TENURE_KEEP=$release dotnet test "$root/artifacts/bin/Tenure.Hosting.Tests/release/Tenure.Hosting.Tests.dll" \
-            --filter "$2&DisplayName~$kind"
+            --filter ".$2&DisplayName~$kind"
     done
 }
 

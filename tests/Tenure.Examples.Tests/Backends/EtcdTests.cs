@@ -28,9 +28,13 @@ public sealed class EtcdTests : ExampleHost
         builder.Services.AddTenure<ShopContext>("shop")
             .ConfigureElections(election => election.UseEtcd(builder.Configuration.GetSection("Etcd")));
         builder.Services.AddTenure<ShopContext>("shop").AddJob<Cleanup>("cleanup", "@hourly", (job, token) => job.RunAsync(token));
+        builder.Services.AddLeaderElection("report")
+            .UseEtcd(builder.Configuration.GetSection("Etcd"))
+            .RunWhileLeader<ReportWork>();
         await StartAsync();
 
         await RunAsync("cleanup");
+        await Eventually.IsTrueAsync("it leads", () => Services.GetRequiredKeyedService<ILeaderStatus>("report").IsLeader);
     }
 
     [Fact]
@@ -61,7 +65,12 @@ public sealed class EtcdTests : ExampleHost
             byte[]? state = await keys.GetAsync("state/report", leadership.Token, lost);
             await keys.ChangeAsync(                              // several keys in one step; null deletes a key
                 new Dictionary<string, byte[]?> { ["state/report"] = null, ["state/last"] = state }, leadership.Token, lost);
-            await Task.Delay(Timeout.Infinite, lost);
         }
     }
+}
+
+internal sealed class ReportWork : ILeaderWork
+{
+    public Task RunAsync(Leadership leadership, CancellationToken lost) =>
+        Task.Delay(Timeout.Infinite, lost);   // your work, which must stop when lost is cancelled
 }

@@ -1,3 +1,4 @@
+using System.Text;
 using Tenure.Redis.Tests;
 
 namespace Tenure.Examples.Tests;
@@ -39,31 +40,73 @@ public sealed class RedisTests : ExampleHost
     }
 
     [SkippableFact]
-    public async Task The_leader_writes_through_a_fence()
+    public async Task A_job_writes_through_a_fence()
     {
         _server = await RedisServer.StartAsync();
         ConnectionMultiplexer redis = await _server.ConnectAsync();
         builder.Services.AddSingleton<IConnectionMultiplexer>(_ => redis);
+        builder.Configuration["Redis:ConnectionString"] = _server.Address;
         await new RedisFence(redis.GetDatabase(), "{report}:fence").ProvisionAsync("report");
         builder.Services.AddSingleton(new RedisFence(redis.GetDatabase(), "{report}:fence"));
-        builder.Services.AddLeaderElection("report")
-            .UseRedis()
-            .WithFence<RedisFence>()
-            .RunWhileLeader<Report>();
+        builder.Services.AddTenure("shop")
+            .WithoutDatabase(election => election.UseRedis(builder.Configuration.GetSection("Redis")))
+            .AddJob<RedisReport>("report", "@hourly", (job, token) => job.WriteAsync(token))
+            .WithFence<RedisFence>("report");
         await StartAsync();
 
-        await Eventually.IsTrueAsync("it has run", async _ => await redis.GetDatabase().StringGetAsync("{report}:runs") == 1);
+        await RunAsync("report");
+
+        ((int)await redis.GetDatabase().StringGetAsync("{report}:total")).ShouldBe(42);
     }
 
-    internal sealed class Report(RedisFence fence) : ILeaderWork
+    [SkippableFact]
+    public async Task A_worker_without_a_database_sends_its_digest()
     {
-        public async Task RunAsync(Leadership leadership, CancellationToken lost)
+        _server = await RedisServer.StartAsync();
+        string[] args = ["--Logging:LogLevel:Default=Error", "--hostBuilder:reloadConfigOnChange=false"];
+        var builder = Host.CreateApplicationBuilder(args);
+        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes("""
+            { "Redis": { "ConnectionString": "localhost:6379" } }
+            """)));
+        builder.Configuration["Redis:ConnectionString"] = _server.Address;
+        builder.Services.AddTenure("shop")
+            .WithoutDatabase(election => election.UseRedis(builder.Configuration.GetSection("Redis")))
+            .AddJob<Digest>("digest", "@every 10s", (job, tick, _) => job.SendAsync(tick.Time));
+        builder.Services.AddTenure("shop").AddFilter(async (run, next) =>
         {
-            await fence.StringSetAsync("{report}:total", 42, leadership.Token, lost);
-            await fence.KeyDeleteAsync("{report}:draft", leadership.Token, lost);
+            await next(run);
+            await Outside.CallAsync("sent");
+            run.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+        });
+
+        await RunWorkerAsync().WaitAsync(Eventually.Deadline);
+
+        Outside.Calls.ShouldBe(["sent"]);
+
+        async Task RunWorkerAsync()
+        {
+            await builder.Build().RunAsync();
+        }
+    }
+
+    internal sealed class RedisReport(RedisFence fence)
+    {
+        public async Task WriteAsync(CancellationToken cancellationToken)
+        {
+            FencingToken token = Leadership.Current!.Token;
+            await fence.StringSetAsync("{report}:total", 42, token, cancellationToken);
+            await fence.KeyDeleteAsync("{report}:draft", token, cancellationToken);
             await fence.ScriptEvaluateAsync(
-                "return redis.call('INCRBY', KEYS[1], ARGV[1])", ["{report}:runs"], [1], leadership.Token, lost);
-            await Task.Delay(Timeout.Infinite, lost);
+                "return redis.call('INCRBY', KEYS[1], ARGV[1])", ["{report}:runs"], [1], token, cancellationToken);
+        }
+    }
+
+    internal sealed class Digest(ILogger<Digest> logger)
+    {
+        public Task SendAsync(DateTimeOffset time)
+        {
+            logger.LogInformation("Sending the digest of {Time}", time);
+            return Task.CompletedTask;
         }
     }
 }

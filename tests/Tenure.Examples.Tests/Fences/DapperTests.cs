@@ -28,6 +28,31 @@ public sealed class DapperTests(SharedPostgres postgres) : PostgresExampleHost(p
         await ShopAsync("only the new cart exists", shop => shop.Carts.Single().Id == 9);
     }
 
+    [SkippableFact]
+    public async Task An_audit_outlasts_the_failure_of_an_atomic_job()
+    {
+        string connectionString = await CreateShopAsync();
+        await using NpgsqlConnection connection = new(connectionString);
+        await connection.ExecuteAsync("CREATE TABLE audit (text text)");
+        builder.Services.AddSingleton<DbDataSource>(_ => NpgsqlDataSource.Create(connectionString));
+        builder.Services.AddTenure("shop").AddAtomicJob<DbDataSource>("audited", "@never", async (database, _) =>
+        {
+            string text = "begun";
+            using (Leadership.Suppress())
+            {
+                await using DbConnection log = await database.OpenConnectionAsync();
+                await log.ExecuteAsync("INSERT INTO audit (text) VALUES (@text)", new { text });
+            }
+
+            throw new InvalidOperationException("no paper");
+        }, options => options.Attempts = 1);
+        await StartAsync();
+
+        await RunAsync("audited", RunResult.Failed);
+
+        (await connection.QueryAsync<string>("SELECT text FROM audit")).ShouldBe(["begun"]);
+    }
+
     [Fact]
     public async Task A_job_has_a_connection_to_the_database_of_a_context()
     {

@@ -11,40 +11,22 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Tenure.Examples.Tests;
 
-/// <summary>The examples use the working directory and the default one for elections. So these tests change both, and run alone.</summary>
-[Collection(nameof(FileTests))]
-public sealed class FileTests : ExampleHost
+public sealed class FileTests : FolderExampleHost
 {
-    private const string StateHome = "XDG_STATE_HOME";
-
-    private readonly string _workingDirectory = Environment.CurrentDirectory;
-    private readonly string? _stateHome = Environment.GetEnvironmentVariable(StateHome);
-
-    public FileTests()
-    {
-        Environment.CurrentDirectory = Folder.FullName;
-        Environment.SetEnvironmentVariable(StateHome, Folder.FullName);
-    }
-
-    public override async Task DisposeAsync()
-    {
-        Environment.CurrentDirectory = _workingDirectory;
-        Environment.SetEnvironmentVariable(StateHome, _stateHome);
-        await base.DisposeAsync();
-    }
-
     [Fact]
-    public async Task The_leader_writes_files()
+    public async Task A_job_writes_files()
     {
+        AddShopContext();
         await FencedDirectory.ProvisionAsync("reports", "nightly-report");
         builder.Services.AddFencedDirectory("reports");
-        builder.Services.AddLeaderElection("nightly-report")
-            .UseLocal()
-            .WithFence<FencedDirectory>()
-            .RunWhileLeader<Report>();
+        builder.Services.AddTenure<ShopContext>("shop")
+            .AddJob<FileReport>("nightly-report", "30 2 * * *", (job, token) => job.WriteAsync(token))
+            .WithFence<FencedDirectory>("nightly-report");
         await StartAsync();
 
-        await Eventually.IsTrueAsync("the log is written", () => File.Exists("reports/log"));
+        await RunAsync("nightly-report");
+
+        File.Exists("reports/log").ShouldBeTrue();
     }
 
     [Fact]
@@ -73,7 +55,6 @@ public sealed class FileTests : ExampleHost
             var service = new Reports.ReportsClient(channel.Intercept(new FencingTokenInterceptor(leadership.Token)));
             await service.WriteAsync(new Line(), new Metadata { { "Authorization", "Bearer worker" } }, cancellationToken: lost);
             await Outside.CallAsync("written");
-            await Task.Delay(Timeout.Infinite, lost);
         });
         WebApplication app = builder.Build();
         app.MapGrpcService<ReportService>();
@@ -83,16 +64,13 @@ public sealed class FileTests : ExampleHost
         File.Exists("reports/today").ShouldBeTrue();
     }
 
-    [CollectionDefinition(nameof(FileTests), DisableParallelization = true)]
-    public sealed class Definition;
-
-    sealed class Report(FencedDirectory reports) : ILeaderWork
+    internal sealed class FileReport(FencedDirectory reports)
     {
-        public async Task RunAsync(Leadership leadership, CancellationToken lost)
+        public async Task WriteAsync(CancellationToken cancellationToken)
         {
-            await reports.WriteAsync("result.csv", "day,total\n"u8.ToArray(), leadership.Token, lost);
-            await reports.AppendAsync("log", "done\n"u8.ToArray(), leadership.Token, lost);
-            await Task.Delay(Timeout.Infinite, lost);
+            FencingToken token = Leadership.Current!.Token;
+            await reports.WriteAsync("result.csv", "day,total\n"u8.ToArray(), token, cancellationToken);
+            await reports.AppendAsync("log", "done\n"u8.ToArray(), token, cancellationToken);
         }
     }
 
@@ -104,7 +82,6 @@ public sealed class FileTests : ExampleHost
             service.DefaultRequestHeaders.Authorization = new("Bearer", settings["Reports:Key"]);
             var response = await service.PutAsJsonAsync($"{settings["Reports:Url"]}/reports/2026-01-31", new { Total = 42 }, lost);
             response.EnsureSuccessStatusCode();
-            await Task.Delay(Timeout.Infinite, lost);   // work that returns runs again
         }
     }
 

@@ -30,6 +30,7 @@ public sealed class AtomicJobTests : ExampleHost
         {
             foreach (Customer customer in await db.Customers.ToListAsync(token))
                 db.Invoices.Add(new Invoice { CustomerId = customer.Id, Time = time });
+            await db.SaveChangesAsync(token);
         }
     }
 

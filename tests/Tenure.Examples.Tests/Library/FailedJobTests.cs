@@ -21,7 +21,7 @@ public sealed class FailedJobTests : ExampleHost
         foreach (JobStatus status in await shop.ListJobsAsync())
         {
             if (status.FailedTicks is [var newest, ..])
-                await shop.GetJob(status.Name).RunAgainAsync(newest);
+                await shop.GetJob(status.Name).IfUnchanged(status.Version).RunAgainAsync(newest);
         }
 
         await Outside.GetsAsync("page 2");

@@ -40,6 +40,27 @@ public sealed class JobTests : ExampleHost
         await ShopAsync("the order is reminded", shop => shop.Orders.All(order => !order.NeedsReminder));
     }
 
+    [Fact]
+    public async Task A_job_leaves_its_run_to_finish_a_batch()
+    {
+        AddShopContext();
+        builder.Services.AddTenure<ShopContext>("shop");
+        builder.Services.AddTenure("shop").AddJob<Mailer>("mails", "@every 1m", async (job, _) =>
+        {
+            using (Leadership.Suppress()) await job.SendClaimedAsync(CancellationToken.None);
+        });
+        await StartAsync();
+
+        await RunAsync("mails");
+
+        await Outside.GetsAsync("claimed");
+    }
+
+    private sealed class Mailer(Outside outside)
+    {
+        public Task SendClaimedAsync(CancellationToken token) => outside.CallAsync("claimed");
+    }
+
     private sealed class CurrentUser
     {
         public string? Name { get; set; }

@@ -27,6 +27,16 @@ public sealed class LeaderWorkTests : ExampleHost
     }
 
     [Fact]
+    public async Task A_web_replica_only_observes()
+    {
+        AddShopContext();
+        builder.Services.AddTenure<ShopContext>("shop").AddLeaderElection("expiry", election => election.ObserveOnly());
+        await StartAsync();
+
+        Services.GetRequiredKeyedService<ILeaderStatus>("expiry").IsLeader.ShouldBeFalse();
+    }
+
+    [Fact]
     public async Task A_leader_offers_a_fast_takeover()
     {
         AddShopContext(new OutboxMessage());

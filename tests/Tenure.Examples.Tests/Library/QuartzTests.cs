@@ -5,17 +5,6 @@ namespace Tenure.Examples.Tests;
 public sealed class QuartzTests : ExampleHost
 {
     [Fact]
-    public async Task A_job_of_Quartz_becomes_one_of_Tenure()
-    {
-        AddShopContext();
-        builder.Services.AddTenure<ShopContext>("shop")
-            .AddJob<ProcessOutbox>("outbox", "@every 10s", (job, token) => job.Execute(token));
-        await StartAsync();
-
-        await RunAsync("outbox");
-    }
-
-    [Fact]
     public async Task A_scheduler_runs_on_the_leader()
     {
         AddShopContext();
@@ -40,11 +29,6 @@ public sealed class QuartzTests : ExampleHost
         await StartAsync();
 
         await Outside.GetsAsync("report");
-    }
-
-    private sealed class ProcessOutbox(ShopContext db)
-    {
-        public Task Execute(CancellationToken token) => db.Outbox.ExecuteDeleteAsync(token);
     }
 
     private sealed class Reports(Outside outside) : IJob

@@ -9,10 +9,7 @@ public sealed class RoutingTests : ExampleHost
         builder.Services.AddSingleton<Prices>();
         builder.Services.AddTenure<ShopContext>("shop")
             .RunWhileLeader<PriceFeed>("prices", (feed, token) => feed.ListenAsync(token))
-            .ConfigureElections(election =>
-            {
-                if (election.Name == "prices") election.ServeLeaderEndpoints();
-            });
+            .AddLeaderElection("prices", election => election.ServeLeaderEndpoints());
         WebApplication app = builder.Build();
         app.MapGet("/prices", (Prices prices) => prices.Latest).RequireLeader();
         await StartAsync(app);

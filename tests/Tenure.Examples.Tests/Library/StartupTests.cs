@@ -22,7 +22,11 @@ public sealed class StartupTests : ExampleHost
 
     internal sealed class Seeder(CatalogContext db)
     {
-        public async Task SeedAsync(CancellationToken token) => await db.Products.AddAsync(new Product { Name = "tea" }, token);
+        public async Task SeedAsync(CancellationToken token)
+        {
+            db.Products.Add(new Product { Name = "tea" });
+            await db.SaveChangesAsync(token);
+        }
     }
 
     internal sealed class CatalogContext(DbContextOptions<CatalogContext> options) : DbContext(options)

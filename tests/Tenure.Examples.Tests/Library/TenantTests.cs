@@ -9,12 +9,17 @@ public sealed class TenantTests(SharedPostgres postgres) : PostgresExampleHost(p
         AddTenants();
         builder.Services.AddTenure<ShopContext>("shop")
             .RunForEachTenant<Importer>("imports", (importer, tenant, token) => importer.RunAsync(tenant, token));
-        await StartAsync();
+        WebApplication app = builder.Build();
+        await StartAsync(app);
 
         await RunAsync("cleanup:acme");
 
         await ShopAsync("only the other tenant has a cart", shop => shop.Carts.Single().Tenant == "globex");
         await Outside.GetsAsync("imports for acme");
+
+        await app.Services.GetRequiredService<JobSet>().GetJob("cleanup").PauseAsync();
+
+        (await (await JobAsync("cleanup:acme")).GetStatusAsync())!.IsPaused.ShouldBeTrue();
     }
 
     [SkippableFact]
@@ -26,8 +31,11 @@ public sealed class TenantTests(SharedPostgres postgres) : PostgresExampleHost(p
         builder.Services.AddDbContext<TenantContext>((services, options) =>
             options.UseNpgsql(ConnectionStringOf(services.GetRequiredService<CurrentTenant>().Id)));   // null without a tenant
         builder.Services.AddTenure<TenantContext>("shop").MigrateAtStartup();
-        builder.Services.AddTenure<TenantContext>("shop").AddAtomicTenantJob<TenantContext>(
-            "billing", "@daily", async (db, tenant, token) => await db.Invoices.AddAsync(new Invoice(Tenant: tenant), token));
+        builder.Services.AddTenure<TenantContext>("shop").AddAtomicTenantJob<TenantContext>("billing", "@daily", (db, tenant, token) =>
+        {
+            db.Invoices.Add(new Invoice(Tenant: tenant));
+            return db.SaveChangesAsync(token);
+        });
         await StartAsync();
 
         await RunAsync("billing:acme");

@@ -98,5 +98,9 @@ public static class ShopServices
 
 public sealed class Billing(ShopContext db)
 {
-    public async Task RunAsync(CancellationToken token) => await db.Invoices.AddAsync(new Invoice(), token);
+    public async Task RunAsync(CancellationToken token)
+    {
+        db.Invoices.Add(new Invoice());
+        await db.SaveChangesAsync(token);
+    }
 }

@@ -3,14 +3,14 @@ namespace Tenure.Examples.Tests;
 public sealed class ReadmeTests : ExampleHost
 {
     [Fact]
-    public async Task The_first_example_relays_reminds_and_bills()
+    public async Task The_application_relays_reminds_and_bills()
     {
         AddShopContext(new Order(), new OutboxMessage());
         builder.Services.AddTenure<ShopContext>("shop")
             .MigrateAtStartup()
             .RunWhileLeader<OutboxRelay>("outbox")
             .AddJob<Reminders>("reminders", "0 9 * * mon-fri", (job, token) => job.SendAsync(token))
-            .AddAtomicJob<Invoices>("invoices", "30 2 1 * *", (job, token) => job.CreateAsync(token));
+            .AddAtomicJob<Invoices>("invoices", "30 2 1 * *", (job, tick, token) => job.CreateAsync(tick.Time, token));
         await StartAsync();
 
         await RunAsync("reminders");
@@ -39,6 +39,10 @@ public sealed class ReadmeTests : ExampleHost
 
     private sealed class Invoices(ShopContext db)
     {
-        public async Task CreateAsync(CancellationToken token) => await db.Invoices.AddAsync(new Invoice(), token);
+        public Task CreateAsync(DateTimeOffset time, CancellationToken token)
+        {
+            db.Invoices.Add(new Invoice(Time: time));
+            return db.SaveChangesAsync(token);
+        }
     }
 }

@@ -20,7 +20,7 @@ public sealed class ApplicationPageTests
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         builder.Services.AddRouting().AddTenureDebugging().AddDbContext<Books>(database.For("debugged")).AddTenure<Books>("shop")
             .MigrateAtStartup()
-            .SeedAtStartup<Books>("seed", "1", async (books, token) => await books.AddAsync(new Invoice(0, default, "seed"), token))
+            .SeedAtStartup<Books>("seed", "1", SeedAsync)
             .RunWhileLeader<Books>("relay", (_, _) => Task.FromResult(leads.TrySetResult(Leadership.Current!)))
             .UseTenants<Books>((_, _) => Task.FromResult(ShopService.Tenants))
             .RunForEachTenant<Books>("tenants", StartAsync, group => group.SettleTime = TimeSpan.Zero);
@@ -38,6 +38,12 @@ public sealed class ApplicationPageTests
         (await database.InvoicesAsync()).ShouldHaveSingleItem();
         await database.ShouldBeFencedAsync();
         await app.StopAsync();
+
+        static Task SeedAsync(Books books, CancellationToken token)
+        {
+            books.Add(new Invoice(0, default, "seed"));
+            return books.SaveChangesAsync(token);
+        }
 
         static Task StartAsync(Books books, string tenant, CancellationToken lost)
         {

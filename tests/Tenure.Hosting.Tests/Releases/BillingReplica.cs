@@ -1,6 +1,7 @@
 namespace Tenure.Hosting.Tests;
 
-/// <summary>A replica with a job for each tenant. tests/Tenure.PreviousRelease has one with the same signature.</summary>
+/// <summary>A replica with a job for each tenant.</summary>
+/// <remarks>It is also compiled against the previous release, so its signatures have no type of Tenure.</remarks>
 public static class BillingReplica
 {
     /// <param name="connection">A PostgreSQL.</param>
@@ -21,4 +22,12 @@ public static class BillingReplica
                 "bill", (_, _) => Task.FromResult(schedules.ToDictionary(tenant => tenant.Key, tenant => new Schedule(tenant.Value))));
         return builder.Build();
     }
+
+    /// <summary>Each job whose record this version can read, with its expression and the days of its first skipped ticks.</summary>
+    public static async Task<string[]> ListAsync(IHost host) =>
+    [
+        .. from job in await host.Services.GetRequiredService<JobSet>().ListJobsAsync()
+           let skips = job.Skips.Select(skip => $", {skip.Reason} {skip.First:MM-dd}")
+           select $"{job.Name} {job.Expression}{string.Concat(skips)}",
+    ];
 }

@@ -1,6 +1,6 @@
 namespace Tenure.Hosting.Tests;
 
-/// <summary>Replicas of the previous release on <c>AddJobs</c>, and of this version, share jobs, tenants and guarded tables.</summary>
+/// <summary>Replicas of the previous release and of this version share jobs, tenants and guarded tables.</summary>
 [Trait("Category", "All")]
 public sealed class MixedServiceTests
 {

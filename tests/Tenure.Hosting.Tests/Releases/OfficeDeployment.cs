@@ -39,6 +39,10 @@ internal sealed class OfficeDeployment(ShopDatabase database, string schedule, T
 
     public Task LastingWorkRunsOnAsync(string prefix) => _lasting.RunsOnAsync(prefix, OfficeService.LastingWorks);
 
+    public Task ReserveLeadsAsync() => Eventually.IsTrueAsync(
+        "a replica leads the election without work",
+        () => _replicas.Values.Any(replica => Call<bool>(replica.Version, nameof(OfficeService.LeadsGateway), replica.Host)));
+
     /// <summary>No step has run twice, and each start of lasting work had a higher token than the one before it.</summary>
     public async Task ShouldHaveOneSeedAndRisingTokensAsync()
     {

@@ -12,6 +12,9 @@ internal static class OfficeService
     /// <summary>The replica of this name fails each tick of <c>export</c>.</summary>
     public const string Faulty = "faulty";
 
+    /// <summary>The election without work, in which each replica is a reserve.</summary>
+    public const string Gateway = "gateway";
+
     /// <summary>All jobs but <c>cleanup</c>, which tests pause.</summary>
     public static readonly string[] Jobs = ["billing", "export", "rent:north", "rent:south", "report"];
 
@@ -41,6 +44,7 @@ internal static class OfficeService
             .AddJob<Office>("report", schedule, (office, tick, token) => WriteAsync(office, "report", tick, token))
             .AddJob<Office>("cleanup", schedule, (office, tick, token) => WriteAsync(office, "cleanup", tick, token))
             .RunWhileLeader<Office>("relay", (office, token) => LastAsync(office, "relay", token))
+            .AddLeaderElection(Gateway)
             .UseTenants<Office>((_, _) => Task.FromResult<string[]>(["north", "south"]))
             .AddAtomicTenantJob<Office>(
                 "rent", schedule, (office, tenant, tick, token) => WriteAsync(office, $"rent:{tenant}", tick, token))
@@ -67,6 +71,8 @@ internal static class OfficeService
     }
 
     public static Task PauseAsync(IHost host, string job) => host.Services.GetRequiredService<JobSet>().GetJob(job).PauseAsync();
+
+    public static bool LeadsGateway(IHost host) => host.Services.GetRequiredKeyedService<ILeaderStatus>(Gateway).IsLeader;
 
     /// <summary>What this version reads in the jobs' records, one fact in a line.</summary>
     public static async Task<string[]> DescribeJobsAsync(IHost host) =>

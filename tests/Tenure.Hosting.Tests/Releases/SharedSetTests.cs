@@ -46,7 +46,7 @@ public sealed class SharedSetTests
 
         Task OldListsAsync(params string[] jobs) => Eventually.IsTrueAsync(
             $"the release lists {string.Join(" and ", jobs)}",
-            async _ => (await (Task<string[]>)Call("ListAsync", old)).SequenceEqual(jobs));
+            async _ => (await (Task<string[]>)Call(nameof(BillingReplica.ListAsync), old)).SequenceEqual(jobs));
     }
 
     [SkippableFact]

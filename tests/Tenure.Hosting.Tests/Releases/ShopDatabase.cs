@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Data.Sqlite;
 using MySqlConnector;
@@ -56,8 +57,18 @@ internal sealed class ShopDatabase(IDatabaseServer? server, string? copyName = n
         PostgresServer =>
             PostgresElection.Create(name, new PostgresOptions { ConnectionString = ConnectionString }),
         MySqlServer => SqlElection.Create(name, () => new MySqlConnection(ConnectionString)),
+        _ when File.Exists(SqliteElections) =>
+            SqlElection.Create(name, () => new SqliteConnection($"Data Source={SqliteElections};Pooling=false")),
         _ => SqlElection.Create(name, () => new SqliteConnection(SqliteFile)),
     };
+
+    /// <summary>Returns the text of an election's record; empty if it does not exist.</summary>
+    public async Task<string> ReadRecordAsync(string election, string key)
+    {
+        using LeaderElection candidate = OpenElection(election);
+        VersionedContent? record = await candidate.OpenRecord(key).ReadAsync(CancellationToken.None);
+        return record is null ? "" : Encoding.UTF8.GetString(record.Content.Span);
+    }
 
     public async Task ExportAsync(string file)
     {
@@ -139,12 +150,8 @@ internal sealed class ShopDatabase(IDatabaseServer? server, string? copyName = n
     }
 
     /// <summary>The entries of the record in which replicas report to the dashboard.</summary>
-    public async Task<JsonArray> ReplicasAsync()
-    {
-        using LeaderElection shop = OpenElection("shop");
-        VersionedContent? record = await shop.OpenRecord("tenure-replicas").ReadAsync(CancellationToken.None);
-        return record is null ? [] : JsonNode.Parse(record.Content.Span)!["replicas"]!.AsArray();
-    }
+    public async Task<JsonArray> ReplicasAsync() =>
+        await ReadRecordAsync("shop", "tenure-replicas") is [_, ..] list ? JsonNode.Parse(list)!["replicas"]!.AsArray() : [];
 
     public Task<List<Invoice>> InvoicesAsync() => ReadAsync<Invoice>("SELECT * FROM invoices ORDER BY 1");
 

@@ -6,8 +6,8 @@ namespace Tenure.Hosting.Tests;
 
 /// <summary>A service with startup steps, jobs, work for each tenant, a leader, guarded tables and the dashboard.</summary>
 /// <remarks>
-/// tests/Tenure.PreviousRelease has it with the same signature and the same stored names. Its names and its model must fit the
-/// databases in tests/Released.
+/// It is also compiled against the previous release, so its signatures have no type of Tenure. Its names and its model must
+/// fit the databases in tests/Released.
 /// </remarks>
 internal static class ShopService
 {
@@ -78,7 +78,8 @@ internal static class ShopService
 
         // A throw would put the path of this file into the kept stack trace.
         if (replica == Faulty && tick.Time.Second % 5 == 0) return Task.FromException(new InvalidOperationException(Failure));
-        return books.AddAsync(new Invoice(0, tick.Time, replica), lost).AsTask();
+        books.Add(new Invoice(0, tick.Time, replica));
+        return books.SaveChangesAsync(lost);
     }
 
     private static async Task ServeAsync(Books books, string tenant, CancellationToken lost)
