@@ -36,7 +36,7 @@ internal static class FailedTicks
         return [.. ticks.Order()];
     }
 
-    /// <summary>Version 0.1.535 lists no tick, and drops the list. This adds those that the last runs still show.</summary>
+    /// <summary>A record of version 0.1.535 lists no tick. This adds those that the last runs still show.</summary>
     public static ScheduleState Recover(ScheduleState state)
     {
         long? retried = state.RetryAt is null ? null : state.Last!.Tick;

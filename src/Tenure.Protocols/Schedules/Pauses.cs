@@ -9,7 +9,7 @@ internal static class Pauses
     /// <summary>Beyond this, the oldest two count as one pause.</summary>
     public const int MaxCount = 100;
 
-    /// <summary>Earlier versions store no start of a pause, and drop it. The pause then covers all ticks that wait.</summary>
+    /// <summary>Records of earlier versions have no start of a pause. The pause then covers all ticks that wait.</summary>
     public static IReadOnlyList<PauseSpan> Of(ScheduleState state)
     {
         if (state.Pauses is not null) return state.Pauses;

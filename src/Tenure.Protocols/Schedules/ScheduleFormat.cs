@@ -23,23 +23,19 @@ internal static class ScheduleFormat
     /// <summary>The limit of a record's content.</summary>
     public const int MaxLength = 128 * 1024;
 
-    /// <summary>
-    /// Added to the stored attempt of a rerun. Version 0.1.535 then finds no attempt left. Otherwise it would repeat an
-    /// interrupted rerun as an ordinary tick, whose transaction is skipped, and report a success.
-    /// </summary>
+    /// <summary>Versions up to 0.1.1365 add it to the stored attempt of a rerun.</summary>
     private const int RerunMark = 10_000;
 
     private static ReadOnlySpan<byte> AnyFormat => "schedule "u8;
 
     private static ReadOnlySpan<byte> ThisFormat => "schedule 1\n"u8;
 
-    /// <summary>The name of the job's election follows. Version 0.1.535 refuses this line as a later format.</summary>
+    /// <summary>The name of the job's election follows.</summary>
     private static ReadOnlySpan<byte> AliasFormat => "schedule alias 1\n"u8;
 
     public static byte[] Write(ScheduleState state) => state.AliasOf is { } election
         ? [.. AliasFormat, .. Encoding.UTF8.GetBytes(election)]
-        : [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(
-            ToStored(state), ScheduleJson.Default.ScheduleState)];
+        : [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(state, ScheduleJson.Default.ScheduleState)];
 
     /// <summary>Returns null if the content cannot be used. The problem then continues a sentence about the record.</summary>
     public static ScheduleState? Read(ReadOnlySpan<byte> content, out string problem)
@@ -62,14 +58,6 @@ internal static class ScheduleFormat
     /// <summary>Reads the record as a store has it, with its <see cref="RecordHeader"/>. Returns null if it cannot be used.</summary>
     public static ScheduleState? ReadStored(ReadOnlySpan<byte> stored) =>
         RecordHeader.Length(stored) is { } header && stored.Length - header <= MaxLength ? Read(stored[header..], out _) : null;
-
-    private static ScheduleState ToStored(ScheduleState state) => state with
-    {
-        Runs = [.. state.Runs.Select(run => run.IsRerun ? run with { Attempt = run.Attempt + RerunMark } : run)],
-        SkippedRanges = state.SkippedRanges?
-            .Select(range => range.Reason == SkipReason.RanEarly ? range with { Reason = SkipReason.RecordLost, IsEarly = true } : range)
-            .ToArray(),
-    };
 
     private static ScheduleState FromStored(ScheduleState state) => state with
     {

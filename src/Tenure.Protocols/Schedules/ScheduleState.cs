@@ -101,7 +101,7 @@ internal sealed record ScheduleState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<SkippedRange>? SkippedRanges { get; init; }
 
-    /// <summary>The reruns that wait. Their retries wait here too, where no older version can start them.</summary>
+    /// <summary>The reruns that wait. Their retries wait here too.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<RerunState>? Reruns { get; init; }
 

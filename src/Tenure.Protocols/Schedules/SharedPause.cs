@@ -25,9 +25,7 @@ internal sealed record SharedPause(long Version, bool IsHeld)
         if (job?.PauseVersion is not { } version || version <= (tenant.SharedPause?.Version ?? 0) || tenant.IsRemoved) return tenant;
         IReadOnlyList<PauseSpan> shared = Pauses.Of(job), stored = Pauses.Of(tenant);
         PauseSpan? open = stored.FirstOrDefault(pause => pause.To is null);
-
-        // Version 0.1.1212 drops the mark, but keeps the start of the pause.
-        bool wasHeld = tenant.SharedPause?.IsHeld ?? shared.Any(pause => pause.From == open?.From);
+        bool wasHeld = tenant.SharedPause is { IsHeld: true };
 
         // If the backend has lost the pause that holds the tenant, its ticks must stay skipped.
         if (wasHeld && open is { From: var since } && !shared.Any(pause => pause.From <= since && !(pause.To < since)))

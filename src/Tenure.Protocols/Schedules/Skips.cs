@@ -59,7 +59,7 @@ internal static class Skips
 /// <summary>Ticks that one write has skipped for one reason. The first and the last are among them.</summary>
 internal sealed record SkippedRange(SkipReason Reason, long First, long Last, int Count)
 {
-    /// <summary>Only in the stored form, where it stands for <see cref="SkipReason.RanEarly"/>.</summary>
+    /// <summary>Versions up to 0.1.1365 store <see cref="SkipReason.RanEarly"/> as a lost record with this flag.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsEarly { get; init; }
 
@@ -79,7 +79,5 @@ internal enum SkipReason
     ScheduleChanged,
     Removed,
     RecordLost,
-
-    /// <summary>Version 0.1.878 refuses a name that it does not know, so this is stored as a kind of <see cref="RecordLost"/>.</summary>
     RanEarly,
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Protocols.Tests.Schedules;
@@ -102,32 +101,21 @@ public sealed partial class JobSchedulerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_pause_is_repeated_after_a_restore_but_not_after_its_end(bool isWrittenByEarlierVersion)
+    public void A_pause_is_repeated_after_a_restore_but_not_after_its_end(bool isStoredByEarlierVersion)
     {
         JobScheduler leader = CommitUpTo(hour: 1);
-        ScheduleState backup = Written(_record!);
-        ScheduleState paused = backup.Pause(70 * Minute);
+        ScheduleState backup = Stored(_record!);
+        ScheduleState paused = Stored(backup.Pause(70 * Minute));
 
         RestoredRecord.Correct(backup, paused, 80 * Minute).ShouldNotBeNull().IsPaused.ShouldBeTrue();
 
-        _record = Written(paused.Resume(75 * Minute));
+        _record = paused.Resume(75 * Minute);
         RestoredRecord.Correct(_record, paused, 80 * Minute).ShouldBeNull();
         Work(leader, 80 * Minute);
         RestoredRecord.Correct(_record, paused, 80 * Minute).ShouldBeNull();
+        RestoredRecord.Correct(paused, _record, 80 * Minute).ShouldNotBeNull().IsPaused.ShouldBeFalse();
 
-        ScheduleState Written(ScheduleState state) => isWrittenByEarlierVersion ? state with { PauseVersion = null } : state;
-    }
-
-    [Fact]
-    public void A_pause_that_an_earlier_version_ends_without_moving_the_cursor_does_not_return()
-    {
-        JobScheduler leader = CommitUpTo(hour: 1);
-        ScheduleState paused = _record!.Pause(58 * Minute);
-
-        _record = paused.Resume(59 * Minute) with { PauseVersion = null };
-        Work(leader, Hour);
-
-        RestoredRecord.Correct(_record, paused, Hour).ShouldBeNull();
+        ScheduleState Stored(ScheduleState state) => isStoredByEarlierVersion ? state with { PauseVersion = null } : state;
     }
 
     [Fact]
@@ -142,7 +130,7 @@ public sealed partial class JobSchedulerTests
     }
 
     [Fact]
-    public void A_tick_that_ran_early_is_skipped_in_its_time_under_a_reason_that_earlier_versions_know()
+    public void A_tick_that_ran_early_is_skipped_in_its_time()
     {
         JobScheduler leader = CommitUpTo(hour: 1);
         Commit(leader, hour: 3, position: Hour);
@@ -155,7 +143,6 @@ public sealed partial class JobSchedulerTests
         _started.Select(run => run.Tick).ShouldBe([2 * Hour, 4 * Hour]);
         _record.SkippedRanges![0].ShouldBe(new SkippedRange(SkipReason.RanEarly, 3 * Hour, 3 * Hour, Count: 1));
         _record.EarlyTicks.ShouldBeNull();
-        Encoding.UTF8.GetString(ScheduleFormat.Write(_record)).ShouldNotContain(nameof(SkipReason.RanEarly));
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Text;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Protocols.Tests.Schedules;
@@ -20,18 +19,6 @@ public sealed partial class JobSchedulerTests
         Work(leader, 131 * Minute);
 
         _started.ShouldBe([(2 * Hour, 1), (Hour, 1), (Hour, 2), (131 * Minute, 1)]);
-    }
-
-    [Fact]
-    public void A_rerun_is_stored_with_more_attempts_than_an_older_version_allows()
-    {
-        JobScheduler leader = Create(_plan);
-        Work(leader, Hour);
-        _record = RunRequests.RunAgain(_record!, Hour, Hour);
-
-        Begin(leader, Hour).Attempt.ShouldBe(1);
-
-        Encoding.UTF8.GetString(ScheduleFormat.Write(_record)).ShouldContain("\"attempt\":10001");
     }
 
     [Theory]

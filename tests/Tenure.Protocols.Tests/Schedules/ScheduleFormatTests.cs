@@ -20,6 +20,25 @@ public sealed class ScheduleFormatTests
         Encoding.UTF8.GetString(ScheduleFormat.Write(state)).ShouldBe(Format1);
     }
 
+    [Theory]
+    [InlineData(10_001, "\"RecordLost\",\"isEarly\":true")]
+    [InlineData(1, "\"RanEarly\"")]
+    public void A_rerun_and_an_early_tick_are_read_in_both_stored_forms(int attempt, string reason)
+    {
+        string skips = $$"""
+            "skippedRanges":[{"reason":{{reason}},"first":1,"last":1,"count":1}]
+            """;
+        string stored = Format1
+            .Replace("5410020", "null", StringComparison.Ordinal)
+            .Replace("\"attempt\":1", $"\"attempt\":{attempt},\"isRerun\":true", StringComparison.Ordinal)
+            .Replace("\"token\"", $"{skips},\"token\"", StringComparison.Ordinal);
+
+        ScheduleState state = Read(stored, out _).ShouldNotBeNull();
+
+        (state.Last!.Attempt, state.Last.IsRerun).ShouldBe((1, true));
+        state.SkippedRanges.ShouldBe([new SkippedRange(SkipReason.RanEarly, First: 1, Last: 1, Count: 1)]);
+    }
+
     /// <summary>A release refuses a record with a reason that it does not know.</summary>
     [Fact]
     public void The_reasons_of_skips_are_those_that_the_previous_release_reads() => Enum.GetNames<SkipReason>()

@@ -102,19 +102,6 @@ public sealed class TenantJobPauseTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_tenant_resumes_although_the_previous_release_has_dropped_its_mark()
-    {
-        await StartAsync();
-        await Bill.PauseAsync();
-        await StoredAsync("bill:a", state => state.IsPaused);
-        await ChangeAsync("bill:a", ScheduleFormat.Key, state => state with { SharedPause = null });
-
-        await Bill.ResumeAsync();
-
-        await StoredAsync("bill:a", state => !state.IsPaused);
-    }
-
-    [Fact]
     public async Task A_renamed_job_keeps_its_pause_until_it_is_resumed()
     {
         IHost former = await StartAsync();

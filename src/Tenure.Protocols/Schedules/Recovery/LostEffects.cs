@@ -85,7 +85,7 @@ internal static class LostEffects
     public static ScheduleState Dismiss(ScheduleState state, IReadOnlyList<long> ticks) =>
         Without(state, ticks) with { Cursor = ticks.Append(state.Cursor).Max() };
 
-    /// <summary>Turns the oldest requested tick into a rerun. Earlier versions refuse a record with many reruns.</summary>
+    /// <summary>Turns the oldest requested tick into a rerun. A record has room for only a few.</summary>
     public static ScheduleState QueueNext(ScheduleState state, long now) =>
         state is { Reruns: null, Lost: { IsRequested: true, Ticks: [var oldest, ..] } }
             ? Without(RunRequests.RunAgain(state, oldest, now), oldest)

@@ -6,9 +6,6 @@ namespace Tenure.Protocols.Schedules;
 /// </summary>
 internal static class RestoredRecord
 {
-    /// <summary>Each of two clocks may be five minutes away from the server's.</summary>
-    private const long MaxClockDifference = 10 * TimeSpan.MillisecondsPerMinute;
-
     public static bool IsOlder(ScheduleState state, ScheduleState? remembered, long now) =>
         remembered is { AliasOf: null } && state.AliasOf is null
         && (NeedsRaises(state, remembered, now) || HasLostPause(state, remembered));
@@ -38,18 +35,9 @@ internal static class RestoredRecord
     private static bool NeedsRaises(ScheduleState state, ScheduleState remembered, long now) =>
         state.Cursor < remembered.Cursor && !remembered.NeedsReset(now) && remembered.Last is { } last && !state.Runs.Any(last.IsSameRun);
 
-    private static bool HasLostPause(ScheduleState state, ScheduleState remembered)
-    {
-        if (state.IsPaused == remembered.IsPaused) return false;
-        if (state.PauseVersion is not null && remembered.PauseVersion is not null) return state.PauseVersion < remembered.PauseVersion;
+    private static bool HasLostPause(ScheduleState state, ScheduleState remembered) =>
+        state.IsPaused != remembered.IsPaused && PauseVersionOf(state) < PauseVersionOf(remembered);
 
-        // Version 0.1.878 drops the number. But a resumption stays in the record until it has moved the cursor, unless that is
-        // already ahead of the operator's clock.
-        bool wouldShowResumption = state.PauseVersion == 0 || state.Cursor < remembered.Cursor
-            || remembered.Pauses?[^1].From - state.Cursor >= MaxClockDifference;
-        return remembered is { IsPaused: true, ResumedAt: null } && state.ResumedAt is null && wouldShowResumption
-            && state.Cursor <= remembered.Cursor && state.Token <= remembered.Token && !HasBeenReset(state);
-    }
-
-    private static bool HasBeenReset(ScheduleState state) => state.Last?.Tick > state.Cursor;
+    /// <summary>Version 0.1.878 stored no number. Its pause follows the record's creation, and precedes each later change.</summary>
+    private static long PauseVersionOf(ScheduleState state) => state.PauseVersion ?? (state.IsPaused ? 1 : 0);
 }
