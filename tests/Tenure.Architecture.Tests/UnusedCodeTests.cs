@@ -23,6 +23,7 @@ public sealed partial class UnusedCodeTests
         "AcquireTime", "RenewTime", "Uid", // Kubernetes
         "Behavior", "NodeChecks", "Verb", // Consul
         "DataBytes", "ElectionsSince", "Gap", "History", "LastStart", "ProblemCount", "RefusedSince", // The page of the dashboard
+        "TenureVersion", "FailedJobs", // A replica's report, for the page and for the previous release
     ];
 
     [Fact]

@@ -8,7 +8,7 @@ namespace Tenure.AspNetCore;
 /// <summary>Reads the reports of all replicas, and requests new ones while somebody has the page open.</summary>
 internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache, bool isDevelopment)
 {
-    /// <summary>The last that each replica has declared. Neither an outage nor an earlier version's write may hide its works.</summary>
+    /// <summary>The last that each replica has declared. An outage must not hide its works.</summary>
     private readonly ConcurrentDictionary<(string Application, Guid Replica), ReportedApplication> _declared = [];
 
     public async Task<ReplicaPage> ReadAsync()
@@ -30,11 +30,6 @@ internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache, bo
         var own = self.Hosted.Where(hosted => hosted.Registration.IsApplication)
             .Select(application => (application.Name, Has: self.DescribeApplication(application)));
         var others = _declared.Select(each => (Name: each.Key.Application, Has: AsCurrent(each.Key.Replica, each.Value)));
-
-        // A replica of version 0.1.1212 declares nothing, so it may have any job.
-        bool hasEarlierVersion = entries.Any(entry =>
-            entry.Report.TenureVersion != entries[0].Report.TenureVersion && !_declared.Keys.Any(key => key.Replica == entry.Report.Id));
-        if (hasEarlierVersion) own = own.Select(each => each with { Has = each.Has with { IsComplete = false } });
         return new ReplicaPage(rows, NoteOf(lists))
         {
             Applications = own.Concat(others).ToLookup(each => each.Name, each => each.Has),
@@ -111,7 +106,7 @@ internal sealed record ReplicaPage(IReadOnlyList<ReplicaRow> Rows, string? Note)
     public DateTimeOffset? StartOf(ElectionRow election) => Reports.SelectMany(report => report.Leaderships)
         .FirstOrDefault(leadership => leadership.Election == election.Name && leadership.Token == election.Token)?.Since;
 
-    /// <summary>Adds those of these candidates that have no report, such as replicas of an earlier version, and sorts all.</summary>
+    /// <summary>Adds those of these candidates that have no report, such as replicas without the permission, and sorts all.</summary>
     public ReplicaPage With(IEnumerable<string?> candidates)
     {
         IEnumerable<ReplicaRow> unreported = candidates.OfType<string>().Select(CandidateAddress.NameOf)

@@ -106,6 +106,9 @@ public sealed class StoredServiceTests
     private static async Task StartAndCheckListsAsync(ShopReplica replica, ShopDatabase database)
     {
         JsonNode report = (await database.ReplicasAsync())[0]!["report"]!;
+
+        // Only the page of 0.1.1212 and earlier versions used this list. A page finds failing jobs in their own records.
+        report.AsObject().Remove("failedJobs");
         using TcpListener peer = new(IPAddress.Loopback, ShopService.FaultyPort);
         peer.Start();
 

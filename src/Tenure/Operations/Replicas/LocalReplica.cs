@@ -106,7 +106,6 @@ internal sealed class LocalReplica
             [.. problems.Select(problem => problem with { Message = MessageOf(problem) })],
             [.. Leaderships],
             [.. Hosted.SelectMany(hosted => hosted.Election.Journal.RefusedWrites?.All() ?? []).OrderByDescending(row => row.Last)],
-            FailedJobs: [],
             WantsMessages);
         return report.WithAtMost(ReplicaReport.MaxItems);
 

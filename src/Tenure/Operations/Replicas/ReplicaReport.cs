@@ -7,7 +7,6 @@ namespace Tenure.Replicas;
 /// <param name="Id">Identifies the host, because names need not be unique.</param>
 /// <param name="Names">The ids of its candidates, without their addresses. Usually they all have the same one.</param>
 /// <param name="ProblemCount">Also counts the problems for which the record has no room.</param>
-/// <param name="FailedJobs">Only version 0.1.1212 fills and reads it, and refuses a report without it.</param>
 /// <param name="WantsMessages">Whether its page lets all replicas store the messages of exceptions.</param>
 internal sealed record ReplicaReport(
     Guid Id,
@@ -20,14 +19,16 @@ internal sealed record ReplicaReport(
     ReportedProblem[] Problems,
     ReportedLeadership[] Leaderships,
     RefusedRow[] Refused,
-    string[] FailedJobs,
     bool WantsMessages)
 {
     public const int MaxItems = 100;
 
-    /// <summary>Null unless the list is that of an application. Version 0.1.1212 drops it from all entries.</summary>
+    /// <summary>Null unless the list is that of an application.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ReportedApplication? Declares { get; init; }
+
+    /// <summary>Nothing reads it, but version 0.1.1365 takes a list for damaged if a report lacks it.</summary>
+    public string[] FailedJobs { get; } = [];
 
     public ReplicaReport WithAtMost(int items) => this with
     {
@@ -35,7 +36,6 @@ internal sealed record ReplicaReport(
         Problems = [.. Problems.Take(items)],
         Leaderships = [.. Leaderships.Take(items)],
         Refused = [.. Refused.Take(items)],
-        FailedJobs = [.. FailedJobs.Take(items)],
         Declares = Declares?.WithAtMost(items),
     };
 
