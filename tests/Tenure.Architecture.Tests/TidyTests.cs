@@ -22,10 +22,10 @@ public sealed partial class TidyTests
         "tests/Tenure.Node.Tests/Peers/DeadConnectionSuite.cs", // In the stand-in for a stalled sender.
         "tests/Tenure.Tests/Fences/WriteGapsTests.cs", "tests/Tenure.Tests/JobSets/JobSetStoreTests.cs", // Stand-ins for a slow store.
         "tests/Tenure.Tests/Takeover/PeerListTests.cs", // In the stand-in for a slow record.
-        "tests/Tenure.AspNetCore.Tests/Routing/UnservedRequestTests.cs", // In the stand-in for an earlier version's timeout.
         "tests/Tenure.EntityFrameworkCore.Tests/Interleavings/Rival.cs", // Between two reads of the server's locks.
-        // In the tutorial's slow job.
+        // In the manual's slow job and its feed of prices.
         "tests/Released/c3cbb4d4/examples.txt", "tests/Tenure.Examples.Tests/Start/TutorialClasses.cs",
+        "tests/Tenure.Examples.Tests/Library/ElectionTests.cs",
         // In the code that is analyzed.
         "tests/Tenure.Analyzers.Tests/IgnoredLossTests.cs", "tests/Tenure.Analyzers.Tests/SwallowedLossTests.cs",
     ];
