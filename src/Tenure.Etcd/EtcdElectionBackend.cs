@@ -46,8 +46,8 @@ internal sealed class EtcdElectionBackend(ElectionContext context, EtcdClient cl
 
     /// <summary>
     /// Deletes the leader's key. A revocation can have no condition, so a late one would also end the campaigns that
-    /// have joined the lease since. But the renewals of other clients and older versions notice only the end of their
-    /// lease, so theirs is revoked if it has no other key.
+    /// have joined the lease since. But the renewals of other clients notice only the end of their lease, so theirs is
+    /// revoked if it has no other key.
     /// </summary>
     public async Task<LeaderInfo?> DeposeAsync(CancellationToken cancellationToken)
     {

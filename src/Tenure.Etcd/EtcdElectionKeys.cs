@@ -36,7 +36,7 @@ internal static class EtcdElectionKeys
         IsDirectlyBelow(election, key)
         && (key.Lease != 0 || (key.Version > 1 && CandidateKey.Parse(key.Key.Span)?.Digits >= MinLeaseDigits));
 
-    /// <summary>Whether the key has the mark of <see cref="CandidateKey.Create"/>, which older versions do not write.</summary>
+    /// <summary>Whether the key has the mark of <see cref="CandidateKey.Create"/>, which other clients do not write.</summary>
     public static bool NoticesDeletion(string election, KeyValue key) =>
         CandidateKey.Parse(key.Key.Span) is not null && NameOf(election, key).Split('-') is [[_, ..], ['0', _, ..]];
 

@@ -1,10 +1,9 @@
 using System.Text;
-using System.Text.RegularExpressions;
 
 namespace Tenure.Objects.Tests;
 
 /// <summary>A write lands, its response is lost, and others write before the writer finds out. The store is a stand-in.</summary>
-public sealed partial class LostResponseTests
+public sealed class LostResponseTests
 {
     private readonly StandInObject _stored = new();
 
@@ -61,21 +60,6 @@ public sealed partial class LostResponseTests
         _stored.Text!.Length.ShouldBeLessThan(1500);
     }
 
-    [Fact]
-    public async Task After_a_write_of_an_earlier_version_the_outcome_is_unknown_and_the_next_write_is_refused()
-    {
-        FencedObject former = await FencedObject.ProvisionAsync(_stored, "work");
-        _stored.WhileResponseIsLost = async () =>
-        {
-            await new FencedObject(_stored).WriteAsync("next"u8.ToArray(), Token(2));
-            _stored.Text = Recent().Replace(_stored.Text!, "");
-        };
-
-        await ShouldBeUnknownAsync(former.WriteAsync("former"u8.ToArray(), Token(1)));
-
-        await Should.ThrowAsync<FenceRefusedException>(former.WriteAsync("late"u8.ToArray(), Token(1)));
-    }
-
     private static async Task ShouldBeUnknownAsync(Task write)
     {
         IOException unknown = await Should.ThrowAsync<IOException>(write);
@@ -89,9 +73,6 @@ public sealed partial class LostResponseTests
     }
 
     private static FencingToken Token(long number) => FencingToken.Create("work", number, "worker");
-
-    [GeneratedRegex(@",""recent"":\[.*?\]")]
-    private static partial Regex Recent();
 
     private async Task<string> ContentAsync() => Encoding.UTF8.GetString((await new FencedObject(_stored).ReadAsync())!);
 }

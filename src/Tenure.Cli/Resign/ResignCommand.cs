@@ -26,7 +26,7 @@ internal static class ResignCommand
     {
         string name = election.Name;
         LeaderInfo? leader = await election.GetLeaderAsync(cancellationToken);
-        // The end of a claim would move no partition, but could admit a leader of an earlier version beside the group.
+        // The end of a claim would move no partition, but could admit a leader that may not read the group's record.
         if (leader is not null && NameClaim.IsGroup(leader))
             throw new CommandFailedException($"'{name}' is a group and has no leader; use `tenure partitions {name} --drain MEMBER`");
         if (leader is not null && !parsed.GetValue(Force)) await NotifySuccessorAsync(election, leader, cancellationToken);

@@ -15,8 +15,8 @@ public sealed class NamesSnapshot
     public IReadOnlyList<NameStatus> Names { get; }
 
     /// <summary>
-    /// The members whose names are missing, wholly or in part. Such a member has just joined or runs an earlier
-    /// version, or its status records are forbidden or full. Its work is not affected.
+    /// The members whose names are missing, wholly or in part. Such a member has just joined, or its status records are
+    /// forbidden or full. Its work is not affected.
     /// </summary>
     public IReadOnlyList<GroupMember> UnreportedMembers { get; }
 }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Tenure.Protocols.Groups;
 
-/// <summary>The content of the second record of a group of names. Members of version 0.1.535 neither read nor write it.</summary>
+/// <summary>The content of the second record of a group of names. A member may lack the permission for it.</summary>
 /// <param name="Version">Higher after each write.</param>
 /// <param name="Refreshes">When it changes, each member reads its list.</param>
 /// <param name="Reports">At most one for each seat, in the order of the seats. Some may be of former or future members.</param>

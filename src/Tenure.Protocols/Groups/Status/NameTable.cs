@@ -60,7 +60,7 @@ internal sealed record NameTable(IReadOnlyCollection<NameRow> Rows, IReadOnlyLis
         if (Incomplete is not [var first, ..]) return null;
         string others = Incomplete.Count > 1 ? $" and {Incomplete.Count - 1} more" : "";
         return $"names of the member '{first.Name}'{others} are not shown: it has just joined, "
-            + $"runs an earlier version, or its record '{StatusFormat.KeyOf(first.Seat, 0)}' is forbidden or full";
+            + $"or its record '{StatusFormat.KeyOf(first.Seat, 0)}' is forbidden or full";
     }
 
     private static NameRow RowOf(NameEntry entry, MemberState? reporter, MemberState? owner)

@@ -35,7 +35,7 @@ internal enum Trial
 
 /// <summary>What the seed decides about the names of a group.</summary>
 /// <param name="ForbiddenPermille">
-/// The share of the processes that may not use the second record. They stand in for version 0.1.535.
+/// The share of the processes that may not use the second record.
 /// </param>
 /// <param name="DefectDelay">How long a work runs before it throws, or kills its process.</param>
 /// <param name="RestartDelay">How long the supervisor waits before it replaces that process.</param>

@@ -93,7 +93,7 @@ internal sealed class TakeoverMonitor(LeaderElection owner, PeerTable table) : I
         }
     }
 
-    /// <summary>A leader of an earlier version is in no list, so the campaign that waits for it reports it.</summary>
+    /// <summary>A leader can be missing from the list, so the campaign that waits for it reports it.</summary>
     public void AddUnreachable(BeaconRecord leader)
     {
         lock (_gate) _unreachableLeaders.Add(leader);

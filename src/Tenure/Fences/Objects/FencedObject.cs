@@ -228,8 +228,7 @@ public sealed class FencedObject : IFence
 
     private IOException Unknown(ObjectManifest manifest) => new(
         $"The write to '{_stored.Name}' may or may not have landed, and others have replaced the content since. "
-        + "The object no longer shows it, "
-        + $"because an earlier version of Tenure or {RecentWrites.MaxWriters} other writers wrote in the meantime. "
+        + $"The object no longer shows it, because {RecentWrites.MaxWriters} other writers wrote in the meantime. "
         + $"Its highest token is {manifest.Highest?.ToString() ?? "none"}.");
 
     /// <summary>What the store had when this process last learned of it.</summary>

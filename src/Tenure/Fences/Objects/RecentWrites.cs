@@ -26,7 +26,7 @@ internal sealed class RecentWrites
     /// <summary>A random id for a writer or a write.</summary>
     public static string NewId() => RandomNumberGenerator.GetHexString(16, lowercase: true);
 
-    /// <summary>Earlier versions drop the entries when they change the object. Then only its last write is known.</summary>
+    /// <summary>An object that an earlier version has stored has no entries. Then only its last write is known.</summary>
     /// <param name="entries">What the object has stored.</param>
     /// <param name="lastWrite">The write that the object's content comes from, or null if nobody has written yet.</param>
     public static RecentWrites Of(string[]? entries, string? lastWrite) =>

@@ -3,8 +3,8 @@ using Tenure.Protocols.Groups;
 namespace Tenure.Groups;
 
 /// <summary>
-/// Keeps the work of a leader or a job from running beside a group of its name. Winning the election is not enough: members of
-/// earlier versions make no <see cref="NameClaim"/>, and the others work on while it changes hands. See docs/dev/adr/0045.
+/// Keeps the work of a leader or a job from running beside a group of its name. Winning the election is not enough: members
+/// without the permission make no <see cref="NameClaim"/>, and the others work on while it changes hands. See docs/dev/adr/0045.
 /// </summary>
 internal sealed class GroupExclusion(LeaderElection election)
 {
@@ -150,7 +150,7 @@ internal sealed class GroupExclusion(LeaderElection election)
         }
     }
 
-    /// <summary>Members of earlier versions join whoever leads. They wait a moment before they start work in an empty group.</summary>
+    /// <summary>Members without the permission join whoever leads. They wait a moment before they work in an empty group.</summary>
     private async Task WatchAsync(Versioned<GroupState> seen, Leadership leadership)
     {
         CancellationToken lost = leadership.Lost;

@@ -183,8 +183,8 @@ internal sealed class NameClaim : IAsyncDisposable
     }
 
     /// <summary>
-    /// Logs that the claim is not permitted, and lets the group start without it. Earlier versions needed no permission for this
-    /// election, and an upgrade must not stop their groups.
+    /// Logs that the claim is not permitted, and lets the group start without it. A group's permissions may name only its seats
+    /// and its records.
     /// </summary>
     private void Refused(Exception exception)
     {

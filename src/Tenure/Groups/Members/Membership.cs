@@ -59,7 +59,7 @@ internal sealed class Membership
     {
         // Rule 2: the partitions' deadline is the seat's. Their work is cancelled without waiting for this loop.
         await using CancellationTokenRegistration lost = _seat.Lost.UnsafeRegister(_ => Runs.EndAll(_seat.LossReason!.Value), null);
-        // A leader of an earlier version does not wait for this member to leave.
+        // A leader that may not read the group's record does not wait for this member to leave.
         await using CancellationTokenRegistration taken = _claim.Lost.UnsafeRegister(_ => Runs.EndAll(LossReason.HandedOver), null);
         await using CancellationTokenRegistration stop = stopping.UnsafeRegister(_ => Wake(), null);
         SeatWatchers watchers = new(_runner.Election, _runner.AwaitsDeposed, Wake);
