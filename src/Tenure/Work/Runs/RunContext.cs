@@ -20,7 +20,7 @@ internal sealed class RunContext(Leadership leadership)
 
     public FencingToken Token => leadership.Token;
 
-    /// <summary>Null if the application has campaigned by itself.</summary>
+    /// <summary>Null for a leadership that no host serves, such as one of a candidate without a host.</summary>
     public WorkServices? Services => WorkServices.Of(Token);
 
     /// <summary>Null for a request, and for a leadership that the application has entered.</summary>
