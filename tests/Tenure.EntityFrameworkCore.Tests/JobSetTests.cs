@@ -177,7 +177,11 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
             .AddAtomicTenantJob<Shop>(
                 "statement",
                 Schedule.Never,
-                (shop, _, tick, token) => shop.AddAsync(new Report { Time = tick.Time }, token).AsTask(),
+                (shop, _, tick, token) =>
+                {
+                    shop.Add(new Report { Time = tick.Time });
+                    return shop.SaveChangesAsync(token);
+                },
                 job => job.Attempts = 1);
         using IHost host = builder.Build();
         await host.StartAsync();

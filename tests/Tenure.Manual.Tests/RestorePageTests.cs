@@ -116,7 +116,11 @@ public sealed class RestorePageTests : IDisposable
         builder.Services.AddDbContext<ShopContext>(options => options.UseSqlite(ConnectionString));
         builder.Services.AddTenure<ShopContext>("shop")
             .MigrateAtStartup()
-            .AddAtomicJob<ShopContext>("notes", "@never", async (db, token) => await db.Notes.AddAsync(new Note(0), token));
+            .AddAtomicJob<ShopContext>("notes", "@never", (db, token) =>
+            {
+                db.Notes.Add(new Note(0));
+                return db.SaveChangesAsync(token);
+            });
         return builder;
     }
 

@@ -48,10 +48,27 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     public override object? ScalarExecuted(DbCommand command, CommandExecutedEventData eventData, object? result) =>
         Commit(eventData, result);
 
-    public override DbDataReader ReaderExecuted(DbCommand command, CommandExecutedEventData eventData, DbDataReader result) =>
-        ContextState.TakeCommandTransaction(eventData.Context) is { } transaction
-            ? ContextState.Find(eventData.Context)!.LastReader = new CommittingReader(result, transaction)
-            : result;
+    public override DbDataReader ReaderExecuted(DbCommand command, CommandExecutedEventData eventData, DbDataReader result)
+    {
+        if (ContextState.TakeCommandTransaction(eventData.Context) is not { } transaction) return result;
+        CommittingReader rows = ContextState.Find(eventData.Context)!.LastReader = new CommittingReader(result, transaction);
+        // Npgsql casts the reader of a save to its own class, so that one commits in DataReaderClosing.
+        return eventData.CommandSource == CommandSource.SaveChanges ? result : rows;
+    }
+
+    public override InterceptionResult DataReaderClosing(DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result)
+    {
+        FindUnwrapped(eventData)?.Close();
+        return result;
+    }
+
+    public override async ValueTask<InterceptionResult> DataReaderClosingAsync(
+        DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result)
+    {
+        CallerContext.Leave();
+        if (FindUnwrapped(eventData) is { } rows) await rows.CloseAsync();
+        return result;
+    }
 
     public override ValueTask<int> NonQueryExecutedAsync(
         DbCommand command, CommandExecutedEventData eventData, int result, CancellationToken cancellationToken = default) =>
@@ -64,6 +81,9 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     public override ValueTask<DbDataReader> ReaderExecutedAsync(
         DbCommand command, CommandExecutedEventData eventData, DbDataReader result, CancellationToken cancellationToken = default) =>
         new(ReaderExecuted(command, eventData, result));
+
+    private static CommittingReader? FindUnwrapped(DataReaderClosingEventData eventData) =>
+        ContextState.Find(eventData.Context)?.LastReader is { } last && last.Wraps(eventData.DataReader) ? last : null;
 
     private T Fence<T>(DbCommand command, CommandEventData eventData, T result)
     {

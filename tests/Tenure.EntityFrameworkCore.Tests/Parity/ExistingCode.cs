@@ -114,7 +114,7 @@ internal static class ExistingCode
         InSession(IsMySql, Serializable, Insert),
         InSession(IsSqlite, "VACUUM", "PRAGMA wal_checkpoint(TRUNCATE)"),
         InSession(IsSqlite, "PRAGMA foreign_keys = OFF", "INSERT INTO orders (text) SELECT * FROM pragma_foreign_keys"),
-        InSession(Any, "BEGIN", Insert, "ROLLBACK") with { Refusal = "Use Database.BeginTransaction" },
+        InSession(Any, "BEGIN", Insert, "ROLLBACK") with { Refusal = "Use BeginTransaction" },
         InSession(IsPostgres, "-- import\nBEGIN; CREATE TEMP TABLE part () ON COMMIT DROP") with { Refusal = "a BEGIN without its end" },
         InSession(IsMySql, "SET autocommit=0", Insert, "ROLLBACK") with { Refusal = "a BEGIN without its end" },
         InSession(IsSqlite, "PRAGMA foreign_keys=OFF; DELETE FROM orders") with { Refusal = "as a command of its own" },

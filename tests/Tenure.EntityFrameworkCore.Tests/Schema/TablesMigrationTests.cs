@@ -84,7 +84,11 @@ public sealed class TablesMigrationTests
         builder.Services.AddTenure<Store>("report")
             .Configure(options => options.CreateTables = false)
             .ConfigureElections(election => election.Configure(options => options.LeaseDuration = Eventually.Deadline))
-            .AddAtomicJob<Store>("daily", "* * * * * *", (store, token) => store.AddAsync(new Report(), token).AsTask());
+            .AddAtomicJob<Store>("daily", "* * * * * *", (store, token) =>
+            {
+                store.Add(new Report());
+                return store.SaveChangesAsync(token);
+            });
         using IHost host = builder.Build();
         await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
 

@@ -20,7 +20,7 @@ public abstract partial class WriteTests<TDatabase>
             throw new FormatException("bad file");
         }));
         foreach (string version in new[] { "1", "1", "2", "1", "2" })
-            await StartWithStepAsync(name, version, async (_, shop, token) => await shop.AddAsync(new Order { Text = version }, token));
+            await StartWithStepAsync(name, version, (_, shop, _) => shop.AddOrderAsync(version));
 
         failure.Message.ShouldBe($"The startup step 'seed' of '{name}' has not succeeded: bad file");
         (await database.ReadAsync()).ShouldBe(["seed", "1", "2"]);
@@ -40,7 +40,7 @@ public abstract partial class WriteTests<TDatabase>
 
         (await database.ReadAsync()).ShouldBe(["seed", "1", "1"]);
 
-        Task StartAsync() => StartWithStepAsync(name, "1", async (_, shop, token) => await shop.AddAsync(new Order { Text = "1" }, token));
+        Task StartAsync() => StartWithStepAsync(name, "1", (_, shop, _) => shop.AddOrderAsync("1"));
     }
 
     [SkippableFact]
@@ -67,7 +67,7 @@ public abstract partial class WriteTests<TDatabase>
             Interlocked.Increment(ref runs);
             began.TrySetResult();
             await finish.Task;
-            await shop.AddAsync(new Order { Text = "once" }, lost);
+            await shop.AddOrderAsync("once");
         }
     }
 

@@ -10,8 +10,11 @@ public static class BillingServices
     {
         services.AddTenure<BillingContext>("billing")
             .UseTenants<IServiceProvider>(async (_, _) => ["acme"])
-            .AddAtomicTenantJob<BillingContext>(
-                "bill", "@daily", async (db, tenant, token) => await db.AddAsync(new Invoice(Guid.NewGuid(), tenant), token));
+            .AddAtomicTenantJob<BillingContext>("bill", "@daily", (db, tenant, token) =>
+            {
+                db.Add(new Invoice(Guid.NewGuid(), tenant));
+                return db.SaveChangesAsync(token);
+            });
         return services;
     }
 }

@@ -49,8 +49,11 @@ public sealed class TenantsPageTests
         builder.Services.AddDbContext<TenantContext>((services, options) =>
             options.UseNpgsql(ConnectionStringOf(services.GetRequiredService<CurrentTenant>().Id)));   // null without a tenant
         builder.Services.AddTenure<TenantContext>("shop").MigrateAtStartup();
-        builder.Services.AddTenure<TenantContext>("shop").AddAtomicTenantJob<TenantContext>(
-            "billing", "@never", async (db, tenant, token) => await db.Invoices.AddAsync(new Invoice(Tenant: tenant), token));
+        builder.Services.AddTenure<TenantContext>("shop").AddAtomicTenantJob<TenantContext>("billing", "@never", (db, tenant, token) =>
+        {
+            db.Invoices.Add(new Invoice(Tenant: tenant));
+            return db.SaveChangesAsync(token);
+        });
         await using WebApplication app = builder.Build();
         await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
         ShopContext catalog = scope.ServiceProvider.GetRequiredService<ShopContext>();

@@ -40,6 +40,8 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction? 
 
     public override object this[string name] => reader[name];
 
+    public bool Wraps(DbDataReader other) => other == reader;
+
     public override bool Read() => OnRead(Advance(static reader => reader.Read()));
 
     public override bool NextResult() => Advance(static reader => reader.NextResult());

@@ -108,7 +108,7 @@ internal sealed partial record SessionChange(SessionChangeKind Kind, string Name
     private static partial Regex ToDefault();
 
     [GeneratedRegex(
-        @"(?<!@)@(?<name>\w+)\s*:= | (^SET|\G(?<==)[^,]*,)\s*@(?<name>\w+)\s*= | \bINTO(\s*,?\s*@(?<name>\w+))+", Sql)]
+        @"(?<!@)@(?<name>\w+)\s*:= | (^SET|,)\s*@(?<name>\w+)\s*=(?<=^SET\s.*) | \bINTO(\s*,?\s*@(?<name>\w+))+", Sql)]
     private static partial Regex Variable();
 
     /// <summary>All locks have one name, because their keys are usually parameters.</summary>
