@@ -17,7 +17,7 @@ internal sealed partial class LeaderContext
     public bool NeedsRaise(DbConnection connection, bool onlyReads) =>
         (state.MayHaveChangedSchema || !Visited.Contains(connection, onlyReads))
         && !IsInFencedTransaction(connection)
-        && (run.Leadership.Left > TimeSpan.Zero || (!run.IsStopped && (state.MayHaveChangedSchema || !fence.HasRaised(connection, Token))));
+        && (run.Leadership.Left > TimeSpan.Zero || FinishesInOtherDatabase(connection));
 
     public async Task RaiseAsync(DbConnection connection, bool onlyReads, CancellationToken cancellationToken)
     {
@@ -71,6 +71,10 @@ internal sealed partial class LeaderContext
 
         bool Applies() => fences.FindUnlessDisposed(context)?.Token == Token;
     }
+
+    /// <summary>A leader that may finish can still write, so its first read must see all that its predecessor has written.</summary>
+    private bool FinishesInOtherDatabase(DbConnection connection) =>
+        !run.IsStopped && (state.MayHaveChangedSchema || !fence.HasRaised(connection, Token));
 
     private bool IsInFencedTransaction(DbConnection connection) =>
         FencedTransaction.On(connection) is not null || IsInCheckedTransaction(connection);

@@ -1074,6 +1074,15 @@ SELECT version, content, id FROM the_name WHERE id IN (@id, @id1); COMMIT AND NO
 UPDATE the_name FORCE INDEX (PRIMARY) SET content = UNHEX(CASE id WHEN @id THEN @content WHEN @id1 THEN @content1 END), version = CASE id WHEN @id THEN @version WHEN @id1 THEN @version1 END
 WHERE id IN (@id, @id1) AND version = CASE id WHEN @id THEN @expected WHEN @id1 THEN @expected1 END; COMMIT AND NO CHAIN NO RELEASE
 
+-- MySqlServerStatements FindIdleSession
+(SELECT CONCAT(
+    EXISTS (SELECT 1 FROM information_schema.innodb_trx JOIN information_schema.processlist ON id = trx_mysql_thread_id
+        WHERE trx_state = 'LOCK WAIT' AND db = DATABASE()),
+    'the database session ', id, ' from ', host)
+FROM information_schema.innodb_trx JOIN information_schema.processlist ON id = trx_mysql_thread_id
+WHERE db = DATABASE() AND command = 'Sleep' AND time >= 53 AND trx_rows_locked > 0
+ORDER BY time DESC LIMIT 1)
+
 -- MySqlServerStatements ReadTime
 (SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01 00:00:00', UTC_TIMESTAMP(6)) DIV 1000)
 

@@ -763,6 +763,15 @@ IF (SELECT bool_and(nspname <> 'the_schema') FROM pg_class
 END IF;
 END $tenure$
 
+-- PostgresServerStatements FindIdleSession
+SELECT concat(
+    EXISTS (SELECT FROM pg_stat_activity WHERE CASE WHEN wait_event_type = 'Lock' AND wait_event <> 'advisory'
+        THEN idle.pid = ANY (pg_blocking_pids(pid)) END)::integer,
+    'the database session ', idle.pid, ' from ' || host(idle.client_addr))
+FROM pg_stat_activity AS idle WHERE idle.datname = current_database() AND idle.state = 'idle in transaction'
+    AND idle.state_change < now() - interval '53 seconds'
+ORDER BY 1 DESC LIMIT 1
+
 -- PostgresServerStatements ReadTime
 SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint
 
