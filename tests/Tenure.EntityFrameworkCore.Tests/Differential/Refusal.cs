@@ -10,6 +10,7 @@ internal static class Refusal
     [
         "AddJob", "Leadership.Suppress", "ExecuteUnfencedAsync", "ExecuteFencedAsync", "BeginTransaction", "SaveChanges",
         "ChangeTracker.Clear", "RunAtStartup", "inject", "register", "a command of its own", "the same command", "one command",
+        "open it first",
     ];
 
     /// <summary>The errors of these libraries can have the same words.</summary>
