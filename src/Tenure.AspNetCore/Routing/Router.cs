@@ -175,6 +175,10 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
             context.Response.Clear();
             await UnavailableAsync(context, target, "this replica lost the leadership during the request");
         }
+        catch (InvalidCastException cast) when (WrapperCasts.Explain(cast, WorkServices.Of(leadership.Token)) is { } refusal)
+        {
+            throw refusal;
+        }
         finally
         {
             context.RequestAborted = aborted;

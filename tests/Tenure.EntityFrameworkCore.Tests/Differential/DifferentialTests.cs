@@ -82,7 +82,7 @@ public abstract class DifferentialTests(Engine server, ITestOutputHelper output)
             Outcome actual = await RunAsync(hosts, use, mode);
             Verdict verdict = judge.Decide(mode, actual);
             _verdicts.Add(verdict);
-            if (verdict is Verdict.Same or Verdict.Refused or Verdict.ListedDifference) continue;
+            if (verdict is Verdict.Same or Verdict.Refused or Verdict.ListedDifference or Verdict.KnownLimit) continue;
             Outcome expected = judge.Expected(mode);
             _problems.Add(
                 $"{_engine} | {mode} | {use.Name} | {verdict} | expected: {expected.Beside(actual)} | actual: {actual.Beside(expected)}");

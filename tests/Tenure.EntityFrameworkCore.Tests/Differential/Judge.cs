@@ -1,6 +1,6 @@
 namespace Tenure.EntityFrameworkCore.Tests.Differential;
 
-internal enum Verdict { Same, Refused, ListedDifference, SilentDifference, ForeignError, UnexpectedRefusal, RefusalAfterDamage }
+internal enum Verdict { Same, Refused, ListedDifference, KnownLimit, SilentDifference, ForeignError, UnexpectedRefusal, RefusalAfterDamage }
 
 /// <summary>Compares the runs of one use with its run on a host without Tenure.</summary>
 /// <param name="use">Its marks say what may differ.</param>
@@ -18,14 +18,16 @@ internal sealed class Judge(Use use, Engines engine, string[] before, Outcome ba
         if (actual.IsSameAs(expected)) return Verdict.Same;
         bool isRefused = Refusal.IsIn(actual.Error);
         if (isRefused && use.MayBeRefused(engine, mode) && IsUndamaged(mode, actual.Rows)) return Verdict.Refused;
-        if (mode == Mode.AtomicJob && IsListed(expected, actual)) return Verdict.ListedDifference;
+        bool isLimit = use.Difference?.Reason is Reason.TypeTest or Reason.TransactionWrites;
+        if ((isLimit ? mode != Mode.Request : mode == Mode.AtomicJob) && IsListed(expected, actual))
+            return isLimit ? Verdict.KnownLimit : Verdict.ListedDifference;
         if (isRefused) return use.MayBeRefused(engine, mode) ? Verdict.RefusalAfterDamage : Verdict.UnexpectedRefusal;
         return actual.Error is null || actual.Result == expected.Result ? Verdict.SilentDifference : Verdict.ForeignError;
     }
 
-    private bool IsListed(Outcome expected, Outcome actual) => use.Difference is var (reason, engines, value)
+    private bool IsListed(Outcome expected, Outcome actual) => use.Difference is var (_, engines, value)
         && engines.HasFlag(engine)
-        && (reason == Reason.DriverWithoutHook || actual.IsSameAs(expected with { Value = value }));
+        && (value is null || actual.IsSameAs(expected with { Value = value }));
 
     /// <summary>Plain work keeps what it did before the refusal, so it may have some of the baseline's changes, but no other.</summary>
     private bool IsUndamaged(Mode mode, string[] rows) => mode == Mode.AtomicJob

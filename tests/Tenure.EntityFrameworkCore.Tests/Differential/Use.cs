@@ -6,7 +6,7 @@ internal enum Engines { None = 0, Postgres = 1, MariaDb = 2, Sqlite = 4, All = P
 /// <summary>Where a use runs on a host with Tenure. A request is an ordinary scope, and a routed one is served by the leader.</summary>
 internal enum Mode { Request, RoutedRequest, LeaderWork, Job, AtomicJob }
 
-/// <summary>Why an atomic job may have another result. A new member needs a sentence in the manual.</summary>
+/// <summary>Why a run may have another result. A new member needs a sentence in the manual.</summary>
 internal enum Reason
 {
     /// <summary>The database's clock stays at the start of the transaction.</summary>
@@ -17,6 +17,21 @@ internal enum Reason
 
     /// <summary>The job does not see what other sessions commit after its start.</summary>
     Snapshot,
+
+    /// <summary>The job's connections see each other's rows, also those of a transaction that is still open.</summary>
+    OneTransaction,
+
+    /// <summary>A deferred constraint is checked at the job's commit.</summary>
+    DeferredCheck,
+
+    /// <summary>The job replaces the execution strategy, which so has no objection to a transaction.</summary>
+    NoRetries,
+
+    /// <summary>The injected connection is a wrapper, and nothing can see a test of its type. This is a limit of all runs.</summary>
+    TypeTest,
+
+    /// <summary>On SQLite, a transaction counts as a write, so its database gets Tenure's tables. This is a limit of all runs.</summary>
+    TransactionWrites,
 
     /// <summary>The driver reports a command of its own connection late, or not at all. Nothing is promised.</summary>
     DriverWithoutHook,
@@ -56,7 +71,10 @@ internal sealed record Use(string Name, Func<Code, Task<string>> Run)
     public Use AtomicReturns(object value, Reason reason, Engines engines = Engines.All) =>
         this with { Difference = (reason, engines, Outcome.Show(value)) };
 
-    public Use WithoutHook(Engines engines) => this with { Difference = (Reason.DriverWithoutHook, engines, null) };
+    /// <summary>The outcome may be any other.</summary>
+    public Use Differs(Reason reason, Engines engines = Engines.All) => this with { Difference = (reason, engines, null) };
+
+    public Use WithoutHook(Engines engines) => Differs(Reason.DriverWithoutHook, engines);
 
     public bool MayBeRefused(Engines engine, Mode mode) => mode switch
     {

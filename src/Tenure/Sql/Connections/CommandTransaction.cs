@@ -16,8 +16,11 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
     /// <summary>Whether the command's own SQL may commit or roll back.</summary>
     public bool MayEndItself { get; set; }
 
-    /// <summary>Whether the command would commit before its reader is closed, and has no further statement.</summary>
-    public bool EndsWithLastRow { get; private set; }
+    /// <summary>Whether the command commits when its last row has been read, although its reader stays open.</summary>
+    public bool EndsWithRows { get; private set; }
+
+    /// <summary>Whether the command may have more than one statement.</summary>
+    public bool HasSeveral { get; private set; }
 
     /// <summary>Follows the commit or the rollback.</summary>
     public Func<Task>? OnEndedAsync { get; init; }
@@ -45,7 +48,7 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
         command.Transaction = transaction;
         if (MayEndItself) return;
         bool isProcedure = command.CommandType != CommandType.Text || TransactionStatements.CallsProcedure(code);
-        bool hasSeveral = isProcedure || command.CommandText.AsSpan().TrimEnd("; \r\n").Contains(';');
+        HasSeveral = isProcedure || command.CommandText.AsSpan().TrimEnd("; \r\n").Contains(';');
         // A loop over the claimed rows would otherwise hold their locks, and a crash in it would undo the claim.
         if (returnsRows && !isProcedure && table.CommitAfterEffect is { } commit && command.Parameters is not [{ ParameterName: "" }, ..]
             && StatementText.Writes(code))
@@ -54,9 +57,9 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
             MayEndItself = true;
         }
 
-        EndsWithLastRow = table.Provider.Server is null && !hasSeveral;
+        EndsWithRows = table.Provider.Server is null;
         // On SQLite, even one statement can keep some of its rows.
-        if (!table.Provider.CommitsEachStatement || !(hasSeveral || table.Provider.Server is null)) return;
+        if (!table.Provider.CommitsEachStatement || !(HasSeveral || table.Provider.Server is null)) return;
         // A procedure may begin a transaction of its own, which must not commit after an error. That removes this savepoint.
         // If the connection is lost here, the command reports that.
         await ((Task)connection.ReadValueAsync(Savepoint, transaction, CancellationToken.None)).SuppressThrowing();

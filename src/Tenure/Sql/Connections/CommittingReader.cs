@@ -42,17 +42,18 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction? 
 
     public bool Wraps(DbDataReader other) => other == reader;
 
-    public override bool Read() => OnRead(Advance(static reader => reader.Read()));
+    public override bool Read() => Advance(static reader => reader.Read()) || End(transaction is { EndsWithRows: true, HasSeveral: false });
 
-    public override bool NextResult() => Advance(static reader => reader.NextResult());
+    public override bool NextResult() => Advance(static reader => reader.NextResult()) || End(transaction is { EndsWithRows: true });
 
     /// <remarks>Only SQLite commits with the last row, and it never waits.</remarks>
-    public override Task<bool> ReadAsync(CancellationToken cancellationToken) => transaction?.EndsWithLastRow == true
+    public override Task<bool> ReadAsync(CancellationToken cancellationToken) => transaction?.EndsWithRows == true
         ? base.ReadAsync(cancellationToken)
         : AdvanceAsync(static (reader, token) => reader.ReadAsync(token), cancellationToken);
 
-    public override Task<bool> NextResultAsync(CancellationToken cancellationToken) =>
-        AdvanceAsync(static (reader, token) => reader.NextResultAsync(token), cancellationToken);
+    public override Task<bool> NextResultAsync(CancellationToken cancellationToken) => transaction?.EndsWithRows == true
+        ? base.NextResultAsync(cancellationToken)
+        : AdvanceAsync(static (reader, token) => reader.NextResultAsync(token), cancellationToken);
 
     public override void Close()
     {
@@ -158,10 +159,11 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction? 
 
     public override IEnumerator GetEnumerator() => new DbEnumerator(this);
 
-    private bool OnRead(bool hasRow)
+    /// <summary>Returns false, because there is nothing more to read.</summary>
+    private bool End(bool commits)
     {
-        if (hasRow || transaction?.EndsWithLastRow != true) return hasRow;
-        using CommandTransaction ending = transaction;
+        if (!commits || _hasFailed) return false;
+        using CommandTransaction ending = transaction!;
         transaction = null;
         ending.Commit();
         return false;

@@ -340,7 +340,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     private string? Notice(Exception error)
     {
         if (error is DbException) _mayBeAborted = true;
-        if (!RunFlow.IsSuppressed && CaughtErrors.IsCastOfWrapper(error))
+        if (!RunFlow.IsSuppressed && WrapperCasts.Is(error))
             Refuse("cast its connection, transaction or command to the driver's class, as bulk imports do", cause: error, fix: Instead);
         return null;
     }

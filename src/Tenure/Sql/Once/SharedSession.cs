@@ -137,7 +137,7 @@ internal sealed class SharedSession(AtomicTransaction atomic)
         if (change.Kind == SessionChangeKind.Database && change.Name == StatementText.NameOf(atomic.Connection.Database)) return;
         if (change.Kind == SessionChangeKind.Transaction && transaction is not null) return;
         if (change.Kind is SessionChangeKind.Database or SessionChangeKind.Transaction or SessionChangeKind.Unknown)
-            throw atomic.Refuse($"run {StatementText.Quote(statement)}, which may change its session, or have no effect in its transaction");
+            throw atomic.Refuse($"run {StatementText.Quote(statement)}, whose result depends on a session of its own");
         _own.RemoveAll(each => !each.IsLive() || (each.User == user.Driver && each.Is(change.Name)));
         if (change.Kind == SessionChangeKind.Removal)
         {

@@ -10,10 +10,6 @@ internal static class CaughtErrors
     /// <summary>Identifies the innermost step in whose flow the caller runs; null outside any.</summary>
     public static object? CurrentStep => Flow.Value?[^1];
 
-    /// <summary>Whether the application has tried to cast one of Tenure's wrappers to the class that it wraps.</summary>
-    public static bool IsCastOfWrapper(Exception error) =>
-        error is InvalidCastException && error.Message.Contains($"'{nameof(Tenure)}.", StringComparison.Ordinal);
-
     /// <summary>Runs a step, and throws if an error with an explanation was thrown anywhere in its flow.</summary>
     /// <param name="step">The user's code.</param>
     /// <param name="explain">Returns the fix for an error that Tenure has caused, and null for all others.</param>

@@ -29,12 +29,9 @@ internal sealed class FilteredCall(WorkScope scope, object? subject, Func<Task> 
         {
             await work();
         }
-        catch (InvalidCastException cast) when (scope.Services.FencesConnections && CaughtErrors.IsCastOfWrapper(cast))
+        catch (InvalidCastException cast) when (WrapperCasts.Explain(cast, scope.Services) is { } refusal)
         {
-            throw new InvalidOperationException(
-                $"A job or a work cannot cast its fenced connection, command or reader to the driver's class. {cast.Message} Use a "
-                + "context's GetDbConnection(), or inject the driver's own class, which is not fenced.",
-                cast);
+            throw refusal;
         }
     }
 

@@ -104,8 +104,9 @@ internal static partial class Uses
             List<ConnectionState> states = [];
             c.Sql.StateChange += (_, change) => states.Add(change.CurrentState);
             await c.Sql.NoteAsync("a");
-            return states;
-        }).AtomicMayRefuse(),
+            // Only MySqlConnector reports that it is connecting.
+            return states.Except([ConnectionState.Connecting]);
+        }),
         Of("names of a connection", async c => ((await c.OpenAsync()).Database, c.Sql.ServerVersion, c.Sql.ConnectionTimeout)),
         Of("schema of a connection", async c => (await (await c.OpenAsync()).GetSchemaAsync("MetaDataCollections")).Rows.Count),
         Of("provider factory of a connection", async c => DbProviderFactories.GetFactory(await c.OpenAsync())?.GetType().Name),

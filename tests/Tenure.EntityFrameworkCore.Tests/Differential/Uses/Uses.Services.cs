@@ -134,10 +134,10 @@ internal static partial class Uses
             return await command.ExecuteNonQueryAsync();
         }),
         Sync("type of the connection picks a dialect", c => c.Sql is NpgsqlConnection or MySqlConnection or SqliteConnection)
-            .AnyRunMayRefuse(),
-        Sync("type's name picks a dialect", c => c.ByInterface.GetType().Name.ToLowerInvariant()).AnyRunMayRefuse(),
+            .Differs(Reason.TypeTest),
+        Sync("type's name picks a dialect", c => c.ByInterface.GetType().Name.ToLowerInvariant()),
         Sync("type of the context's connection picks a dialect", c => c.Own is NpgsqlConnection or MySqlConnection or SqliteConnection)
-            .AtomicMayRefuse(),
+            .Differs(Reason.TypeTest),
         Of("cast for a bulk import", async c => await CopyAsync((NpgsqlConnection)await c.OpenAsync())).On(Pg).AnyRunMayRefuse(),
         Of("cast of the context's connection for a bulk import", async c =>
         {
@@ -179,7 +179,7 @@ internal static partial class Uses
             c.Database.CreateExecutionStrategy().ExecuteAsync(() => InTransactionAsync(c, commits: true, _ => c.Db.NoteAsync("a"))))
             .With(Setup.Retrying),
         Of("retrying context has a transaction outside its strategy", c => InTransactionAsync(c, commits: true, _ => c.Db.NoteAsync("a")))
-            .With(Setup.Retrying).Throws(),
+            .With(Setup.Retrying).Throws().Differs(Reason.NoRetries),
         Of("connection is opened by its registration", async c => (c.Sql.State, await c.Sql.NoteAsync("a"), await c.Db.Notes.CountAsync()))
             .With(Setup.OpenedConnection).AtomicMayRefuse(),
         Of("tenant is set by the registration", c => c.Sql.ExecuteAsync(RaiseForTenant(c)))
@@ -198,7 +198,8 @@ internal static partial class Uses
         Of("tenant is set by an interceptor", c => c.Database.ExecuteSqlRawAsync(RaiseForTenant(c)))
             .With(Setup.TenantInInterceptor).AtomicMayRefuse(),
         Of("tenant of an interceptor does not reach Dapper", async c =>
-            (await c.Db.Items.CountAsync(), await c.Sql.ExecuteAsync(RaiseForTenant(c)))).With(Setup.TenantInInterceptor).AtomicMayRefuse(),
+            (await c.Db.Items.CountAsync(), await c.Sql.ExecuteAsync(RaiseForTenant(c))))
+            .With(Setup.TenantInInterceptor).AtomicMayRefuse().WithoutHook(Lite),
         Of("tenant of one connection does not reach another", async c =>
         {
             Setup.SetTenant(c.Site, await c.OpenAsync());
@@ -212,12 +213,13 @@ internal static partial class Uses
             .With(Setup.ReadsSecond),
         Of("second database has a table of the same name", async c => (await c.Db.NoteAsync("a"), await c.ByInterface.CountNotesAsync()))
             .With(Setup.ReadsSecond).AtomicMayRefuse(),
-        Of("second database is read in a transaction", ReadInTransactionAsync).With(Setup.ReadsSecond),
         Of("second database is read by a context", c =>
         {
             c.Get<Reports>().Database.SetConnectionString(c.Site.Second.ConnectionString);
             return c.Get<Reports>().Items.CountAsync();
         }).With(Setup.ReadsSecond),
+        Of("second database is read in a transaction", ReadInTransactionAsync).With(Setup.ReadsSecond)
+            .Differs(Reason.TransactionWrites, Lite),
         Of("replica is read", async c => await c.Db.NoteAsync($"{await c.ByInterface.ExecuteScalarAsync<int>(Sum)}"))
             .With(Setup.ReadsReplica).On(Pg | Lite),
         Of("replica is read in a transaction", ReadInTransactionAsync).With(Setup.ReadsReplica).On(Pg | Lite),

@@ -31,7 +31,7 @@ internal static partial class Uses
         Script("SET of the search path", "SET search_path = acme, public", Raise, Reopen, Raise).On(Pg).AtomicMayRefuse(),
         Script("SET of the time zone", "SET TIME ZONE 'Asia/Tokyo'", NoteA, Text("SHOW timezone"), Reopen, Text("SHOW timezone"))
             .On(Pg).AtomicMayRefuse(),
-        Script("SET of a role", "SET ROLE pg_read_all_data", Text(Names), Reopen, NoteA).On(Pg).AtomicMayRefuse(),
+        Script("SET of a role", "SET ROLE pg_read_all_data", Text(Names), Reopen, NoteA).On(Pg).AnyRunMayRefuse(),
         Script("SET of a timeout in the same command", $"SET statement_timeout = '9s'; {Raise}", Reopen, Text("SHOW statement_timeout"))
             .On(Pg).AtomicMayRefuse(),
         Script("SET by set_config", Text("SELECT set_config('app.tenant', 'acme', false)"), Text(Tenant), Reopen, Text(Tenant))

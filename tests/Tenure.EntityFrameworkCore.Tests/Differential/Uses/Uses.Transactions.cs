@@ -26,7 +26,8 @@ internal static partial class Uses
         Script("deferred constraint is met", Begin, "INSERT INTO links VALUES (4)", "INSERT INTO items VALUES (4, 'dates', 1, 0)", Commit)
             .On(Pg | Lite),
         Script("deferred constraint fails a commit", Begin, "INSERT INTO links VALUES (9)", Commit).On(Pg | Lite).Throws(),
-        Script("deferred constraint's error is caught", Try("INSERT INTO links VALUES (9)"), NoteA).On(Pg | Lite).AtomicMayRefuse(),
+        Script("deferred constraint's error is caught", Try("INSERT INTO links VALUES (9)"), NoteA).On(Pg | Lite)
+            .Differs(Reason.DeferredCheck),
         Sync("transaction is synchronous", c =>
         {
             c.ByInterface.Open();
@@ -117,7 +118,7 @@ internal static partial class Uses
             int seen = await c.ByInterface.CountNotesAsync();
             await transaction.CommitAsync();
             return seen;
-        }).AtomicMayRefuse(),
+        }).AtomicReturns(1, Reason.OneTransaction),
         Of("transaction rolls back beside a log's write", async c =>
         {
             await using DbTransaction transaction = await c.BeginAsync();

@@ -76,7 +76,7 @@ internal sealed partial record SessionChange(SessionChangeKind Kind, string Name
     private static partial Regex Ordinary();
 
     /// <summary>It spares most statements all other patterns.</summary>
-    [GeneratedRegex(@"TEMP | DROP | LOCK | set_config | := | INTO\s*@", Sql)]
+    [GeneratedRegex(@"TEMP | DROP | LOCK | set_config | total_changes | := | INTO\s*@", Sql)]
     private static partial Regex Doubtful();
 
     /// <summary>Pomelo begins a save with the first. These pragmas read, or change the database itself.</summary>
@@ -88,8 +88,9 @@ internal sealed partial record SessionChange(SessionChangeKind Kind, string Name
         Sql)]
     private static partial Regex Harmless();
 
-    /// <summary>The level of a session would not apply to a transaction that has begun.</summary>
-    [GeneratedRegex(@"^SET\s+((LOCAL\s+)?(?<present>TRANSACTION)\b | .*(\bTRANSACTION|_isolation|_read_only)\b)", Sql)]
+    /// <summary>The level of a session would not apply to a transaction that has begun. Its count of changes includes Tenure's.</summary>
+    [GeneratedRegex(
+        @"^SET\s+((LOCAL\s+)?(?<present>TRANSACTION)\b | .*(\bTRANSACTION|_isolation|_read_only)\b) | \btotal_changes\s*\(", Sql)]
     private static partial Regex OfTransaction();
 
     [GeneratedRegex(

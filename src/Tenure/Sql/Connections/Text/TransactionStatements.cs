@@ -81,7 +81,7 @@ internal static partial class TransactionStatements
     [GeneratedRegex(@"^[^;]*\bchanges\s*\(\s*\)", Sql)]
     private static partial Regex Changes();
 
-    [GeneratedRegex(@"^[^;]*\b(LAST_INSERT_ID|last_insert_rowid|(total_)?changes|lastval)\s*\(\s*\)", Sql)]
+    [GeneratedRegex(@"^[^;]*\b(LAST_INSERT_ID|last_insert_rowid|changes|lastval)\s*\(\s*\)", Sql)]
     private static partial Regex LastInsertion();
 
     /// <summary>SQL Server needs no separator between statements.</summary>
