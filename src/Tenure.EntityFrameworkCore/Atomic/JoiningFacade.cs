@@ -24,7 +24,8 @@ internal sealed record JoiningFacade : RelationalDatabaseFacadeDependencies, IRe
     {
         get
         {
-            bool mayJoin = AtomicTransaction.Of((ContextState.Find(_context)?.Origin ?? default).FindUnsuppressed()?.Effect) is { IsOpen: true }
+            RunOrigin origin = ContextState.Find(_context)?.Origin ?? default;
+            bool mayJoin = AtomicTransaction.Of(origin.FindUnsuppressed()?.Effect) is { IsOpen: true }
                 && EntityFrameworkInternals.FindConnection(RelationalConnection) is not null;
             if (mayJoin && Participant.Of(_context) is null) Participant.Join(ContextFences.Of(_context), _context);
             return RelationalConnection;

@@ -94,7 +94,8 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
 
     /// <summary>Names those interceptors.</summary>
     public static string SessionSetupOf(DbContext context) => string.Join(
-        " and ", ContextFences.Intercepting<IDbConnectionInterceptor>(context, nameof(ConnectionOpened)).Select(type => type.DisplayName()));
+        " and ",
+        ContextFences.Intercepting<IDbConnectionInterceptor>(context, nameof(ConnectionOpened)).Select(type => type.DisplayName()));
 
     /// <summary>Returns what must follow an opening by EF Core; null if there is nothing to do.</summary>
     private Func<Task>? FindPreparation(DbConnection connection, DbContext? context, CancellationToken cancellationToken)

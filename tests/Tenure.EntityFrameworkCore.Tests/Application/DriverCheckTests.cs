@@ -36,6 +36,22 @@ public abstract class DriverCheckTests(Database database)
         (await database.ReadAsync()).ShouldBe(["seed", "saw 1"]);
     }
 
+    [SkippableFact]
+    public async Task A_read_of_a_table_that_the_job_has_written_fails_it()
+    {
+        await using AtomicHost host = new(database);
+
+        Exception refusal = await Should.ThrowAsync<InvalidOperationException>(() => host.RunAsync(async job =>
+        {
+            await job.Shop.AddOrderAsync("invoice");
+            await using DbConnection own = database.Connect();
+            await job.Shop.AddOrderAsync($"total {await own.ExecuteScalarAsync<int>("SELECT count(*) FROM orders")}");
+        }));
+
+        refusal.Message.ShouldContain("\"SELECT count(*) FROM orders\" on a connection that is not in its transaction, and so misses");
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]

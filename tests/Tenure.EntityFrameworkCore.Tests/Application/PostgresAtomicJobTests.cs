@@ -393,6 +393,64 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
             shop.Database.ExecuteSqlRawAsync("INSERT INTO orders (text) VALUES (current_setting('app.tenant'))");
     }
 
+    [SkippableTheory]
+    [InlineData("SET app.tenant = 'acme'", "SELECT 1")]
+    [InlineData("CREATE TEMPORARY TABLE staged (id int)", "CREATE TEMPORARY TABLE IF NOT EXISTS staged (id int)")]
+    [InlineData("SELECT pg_advisory_lock(7)", "SELECT pg_try_advisory_lock(7)")]
+    public async Task What_one_connection_leaves_in_the_session_does_not_reach_its_next_opening(string first, string second)
+    {
+        await using AtomicHost host = new(Database);
+
+        await AssertRefusedAsync(host, $"cannot run \"{second}\" after \"{first[..12]}", async job =>
+        {
+            await job.Connection.ExecuteAsync(first);
+            await job.Connection.ExecuteAsync(second);
+        });
+    }
+
+    [SkippableFact]
+    public async Task A_temporary_table_serves_its_open_connection_beside_the_jobs_context()
+    {
+        await using AtomicHost host = new(Database);
+
+        await host.RunAsync(async job =>
+        {
+            await job.Connection.OpenAsync();
+            await job.Connection.ExecuteAsync("CREATE TEMPORARY TABLE staged AS SELECT 'staged' AS text");
+            await job.Shop.AddOrderAsync("context");
+            await job.Connection.ExecuteAsync("INSERT INTO orders (text) SELECT text FROM staged");
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "context", "staged"]);
+    }
+
+    [SkippableFact]
+    public async Task A_connection_that_its_registration_only_opens_joins_in_each_scope()
+    {
+        await using AtomicHost host = new(Database)
+        {
+            Configure = tenure => tenure.AddFilter(async (run, next) =>
+            {
+                await run.Services.GetRequiredService<Shop>().Orders.CountAsync();
+                await next(run);
+            }),
+            AddLater = services => services.AddScoped(_ =>
+            {
+                DbConnection connection = Database.Connect();
+                connection.Open();
+                return connection;
+            }),
+        };
+
+        await host.RunAsync(async job =>
+        {
+            await job.Connection.ExecuteAsync(Insert, new { text = "job" });
+            await job.PublishAsync(handler => handler.Connection.ExecuteAsync("INSERT INTO orders (text) SELECT count(*) FROM orders"));
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "job", "2"]);
+    }
+
     private async Task WriteWithAsync(AtomicHost.Code job, string setting)
     {
         await using Shop outside = Database.Open();

@@ -24,11 +24,14 @@ internal sealed class ContainerConnections(Func<IServiceProvider, object> create
 
     private object Create(IServiceProvider scope)
     {
+        RunContext? run = RunContext.Current;
+        int? commands = run?.SentCommands;
         object service = create(scope);
-        if (RunContext.Current?.Services?.FencesConnections != true || service is not DbConnection driver) return service;
+        if (run?.Services?.FencesConnections != true || service is not DbConnection driver) return service;
         // A profiler's connection shows no dialect, and its commands are still stopped at the driver.
         if (driver is WorkConnection || SqlProviders.Find(driver) is null) return service;
-        if (driver.State == ConnectionState.Open) FencedConnection.Of(driver).IsOpenedByRegistration = true;
+        if (driver.State == ConnectionState.Open && run.SentCommands == commands && DriverCheck.Sees(driver))
+            FencedConnection.Of(driver).IsUntouched = true;
         // Anybody else may be creating a singleton, which then also serves requests.
         return WorkConnection.Over(driver, RunOrigin.Here is { IsOfScope: true } origin ? origin : default);
     }

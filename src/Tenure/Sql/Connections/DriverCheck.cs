@@ -42,9 +42,8 @@ internal static class DriverCheck
         SqlProvider driver = DriverOf(activity.Source)!;
         if (activity.Source.Name == "Npgsql") run.WhenEnding(NpgsqlStatements.ListenDuringEnd);
         if (run.IsOver) StopUnlessFinishing(run, driver, text);
-        AtomicTransaction? atomic = AtomicTransaction.Of(run.Effect);
-        if (atomic is null) run.HasSentCommands = true;
-        if (atomic is not { IsOpen: true, HasCommitted: false }) return ActivitySamplingResult.None;
+        run.SentCommands++;
+        if (AtomicTransaction.Of(run.Effect) is not { IsOpen: true, HasCommitted: false } atomic) return ActivitySamplingResult.None;
 
         Exception? refusal = atomic.Outside.FindRefusal(text);
         if (refusal is not null && driver.PrepareStop(clearsPools: false)) throw refusal;

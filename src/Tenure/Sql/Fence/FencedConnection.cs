@@ -26,8 +26,8 @@ internal sealed class FencedConnection
     /// <summary>Whether the fence itself opens it, for a transaction that checks the token.</summary>
     public bool IsOpeningFenced { get; private set; }
 
-    /// <summary>Whether the container's factory has returned it open.</summary>
-    public bool IsOpenedByRegistration { get; set; }
+    /// <summary>Whether its registration has opened it, and the application has sent no command of its own since.</summary>
+    public bool IsUntouched { get; set; }
 
     /// <summary>The isolation level that the application has set for its session, and that the driver's transactions ignore.</summary>
     public IsolationLevel Level { get; private set; } = IsolationLevel.Unspecified;
@@ -49,6 +49,7 @@ internal sealed class FencedConnection
     /// <summary>Call it for each command with the application's own SQL.</summary>
     public static void OnCommand(DbCommand command)
     {
+        Find(command.Connection!)?.IsUntouched = false;
         if (SessionStatements.SessionLevelOf(command.CommandText) is not IsolationLevel.Unspecified and var level)
             Of(command.Connection!).Level = level;
         if (SessionStatements.MayRestrict(command.CommandText)) Of(command.Connection!).IsRestricted = true;
@@ -80,7 +81,7 @@ internal sealed class FencedConnection
             return;
         }
 
-        (Fenced, Level, IsRestricted, IsOpenedByRegistration) = (null, IsolationLevel.Unspecified, false, false);
+        (Fenced, Level, IsRestricted, IsUntouched) = (null, IsolationLevel.Unspecified, false, false);
         session?.OnClosed();
     }
 }

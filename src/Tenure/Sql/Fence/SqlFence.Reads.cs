@@ -34,8 +34,10 @@ public sealed partial class SqlFence
             : TryRaiseAsync(row.Connection, token, createsTables: false, cancellationToken));
         if (hasFence) return false;
         string[] calls = [.. StoredFunctions.CallsIn(query.CommandText)];
-        return calls is []
-            || !(await StoredFunctions.ReadWritersAsync(row.Provider, row.Connection, query.Transaction, cancellationToken)).Overlaps(calls);
+        if (calls is []) return true;
+        HashSet<string> writers =
+            await StoredFunctions.ReadWritersAsync(row.Provider, row.Connection, query.Transaction, cancellationToken);
+        return !writers.Overlaps(calls);
     }
 
     /// <summary>Raises the fence on a copy of a connection whose transaction a raise would commit.</summary>

@@ -91,7 +91,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         if (Provider.IsExperimental)
             throw new InvalidOperationException($"{Subject} cannot run on {Provider.Products[0]}: {Instead}");
 
-        Session.WasUsedBefore = wasOpen && (Run.HasSentCommands || !DriverCheck.Sees(Connection));
+        Session.WasUsedBefore = wasOpen && FencedConnection.Find(Connection)?.IsUntouched != true;
         // On SQLite, the first key of Data Protection would wait for this transaction, which would wait for the key.
         if (!HasTick && Provider.Server is null) OutsideKeys.Load(scope.Services.Host);
         // Only the work's own commands are checked at the driver.

@@ -54,7 +54,7 @@ internal sealed class SharedSession(AtomicTransaction atomic)
 
     /// <summary>Returns a handler by which the application may prepare each session of the driver's connection.</summary>
     private static Delegate? FindHandler(DbConnection driver, Delegate[] except) => HandlersOf(driver)?.GetInvocationList().Except(except)
-        .FirstOrDefault(handler => handler.Method.Module.Assembly.GetName().Name is not ("Tenure.Elections" or "Tenure.EntityFrameworkCore"));
+        .FirstOrDefault(each => each.Method.Module.Assembly.GetName().Name is not ("Tenure.Elections" or "Tenure.EntityFrameworkCore"));
 
     /// <summary>The compiler puts a lambda into a class of its own.</summary>
     private static string OwnerOf(Delegate function) => function.Method.DeclaringType is { Name: ['<', ..], DeclaringType: { } outer }
@@ -85,7 +85,7 @@ internal sealed class SharedSession(AtomicTransaction atomic)
             ?? (Equals(ours, theirs) ? null : theirs ?? ours);
         if (preparation is null) return;
         throw atomic.Refuse(
-            $"share its session with a second {type}, because {OwnerOf(preparation)} prepares one of them, in StateChange or an initializer",
+            $"share its session with a second {type}, because {OwnerOf(preparation)} prepares one in StateChange or an initializer",
             fix: $"put the settings into the connection string, or use one data source for both. Or {atomic.AsPlainRun}");
     }
 
@@ -93,9 +93,8 @@ internal sealed class SharedSession(AtomicTransaction atomic)
     private bool TryClose(DbConnection driver)
     {
         atomic.Outside.ReadActivities();
-        bool isUntouched = FencedConnection.Find(driver)?.IsOpenedByRegistration == true && DriverCheck.Sees(driver)
-            && !atomic.Run.HasSentCommands && !atomic.Outside.HasChangedSession;
-        if (!isUntouched) return false;
+        // A registration may forward to a connection that the run has prepared under another type.
+        if (FencedConnection.Find(driver)?.IsUntouched != true || atomic.Outside.HasChangedSession) return false;
         using IDisposable own = RunFlow.Exempt();
         try
         {

@@ -8,6 +8,7 @@ namespace Tenure;
 /// Core, so this is a proxy.
 /// </summary>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = ByName)]
+[UnconditionalSuppressMessage("Trimming", "IL2067", Justification = ByName)]
 [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = ByName)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = ByName)]
 [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Native code gets no proxy.")]
@@ -33,7 +34,8 @@ internal class OutsideKeys : DispatchProxy
     public static void Load(IServiceProvider host)
     {
         const string Provider = "Microsoft.AspNetCore.DataProtection.KeyManagement.Internal.IKeyRingProvider";
-        if (Type.GetType($"{Provider}, Microsoft.AspNetCore.DataProtection") is not { } type || host.GetService(type) is not { } ring) return;
+        Type? type = Type.GetType($"{Provider}, Microsoft.AspNetCore.DataProtection");
+        if (type is null || host.GetService(type) is not { } ring) return;
         try
         {
             type.GetMethod("GetCurrentKeyRing")?.Invoke(ring, []);

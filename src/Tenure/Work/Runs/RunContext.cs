@@ -39,8 +39,8 @@ internal sealed class RunContext(Leadership leadership)
     /// <summary>Whether its end has rolled back its code's transaction. A task that goes on in that would commit only the rest.</summary>
     public bool HasCutTransaction { get; set; }
 
-    /// <summary>Whether a driver has shown a command of the application, outside the transaction of an atomic run.</summary>
-    public bool HasSentCommands { get; set; }
+    /// <summary>Rises with each command that a driver shows.</summary>
+    public int SentCommands { get; set; }
 
     public bool IsOver => _hasFailed || leadership.Remaining == TimeSpan.Zero;
 
