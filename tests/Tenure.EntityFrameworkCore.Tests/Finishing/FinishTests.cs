@@ -222,6 +222,9 @@ public sealed class PostgresFinishTests(OnPostgres server) : ServerFinishTests(s
         NewDatabase database = await NewDatabaseAsync();
         Action<TenureBuilder>? configure = cause switch
         {
+            // Without a second work, the host would resign, which stops the writes too.
+            "failure" => shop => shop.RunWhileLeader<IHostApplicationLifetime>(
+                HeldRun.Name, (host, _) => Task.Delay(Timeout.Infinite, host.ApplicationStopping)),
             "drain timeout" => NoTimeToFinish,
             "no main fence" => shop => shop.Configure(options => options.Fence.PerTenant = true),
             _ => null,
@@ -240,11 +243,25 @@ public sealed class PostgresFinishTests(OnPostgres server) : ServerFinishTests(s
 
         async Task FailAsync()
         {
-            // Otherwise the next leadership of this replica would be the cause.
-            await database.ExecuteAsync("ALTER TABLE tenure_election ADD CHECK (false) NOT VALID");
             run.Fail();
             await run.Replica.Log.WaitForAsync("WorkThrew");
         }
+    }
+
+    [SkippableFact]
+    public async Task A_work_finishes_although_the_outage_has_failed_another()
+    {
+        NewDatabase database = await NewDatabaseAsync();
+        TaskCompletionSource other = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using HeldRun run = await HeldRun.StartAsync(
+            database, RunKind.LeaderWork, shop => shop.RunWhileLeader<IServiceProvider>(HeldRun.Name, (_, _) => other.Task));
+        other.SetException(new TimeoutException());
+        await Eventually.IsTrueAsync("the failure has cancelled the work", () => run.Cancelled.IsCancellationRequested);
+        await run.LoseLeaseAsync();
+
+        await run.WriteAsync(Way.Context, "paid");
+
+        (await database.ReadAsync()).ShouldBe(["paid"]);
     }
 
     [SkippableFact]
