@@ -72,6 +72,25 @@ public sealed class MariaAtomicJobTests(MariaDatabase database) : AtomicJobTests
     }
 
     [SkippableFact]
+    public async Task A_variable_concerns_no_column_or_parameter_with_its_name()
+    {
+        await using AtomicHost host = new(Database)
+        {
+            Register = services => services.AddDbContext<Shop>(options => TestContext.AllowMany(options)
+                .UseMySql($"{Database.MySql.ConnectionString};AllowUserVariables=true", new MariaDbServerVersion("10.11"))),
+        };
+
+        await host.RunAsync(async job =>
+        {
+            await job.Connection.ExecuteAsync("SET @text = 'variable'; INSERT INTO orders (text) VALUES (@text)");
+            await job.Connection.ExecuteAsync(Insert, new { text = "parameter" });
+            await job.Shop.AddOrderAsync("column");
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "variable", "parameter", "column"]);
+    }
+
+    [SkippableFact]
     public async Task No_statement_follows_a_procedure_that_has_committed()
     {
         await using AtomicHost host = new(Database);

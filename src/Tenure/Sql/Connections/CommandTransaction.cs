@@ -37,6 +37,10 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
         + "Run it inside Leadership.Suppress(), where it is not fenced.",
         cause);
 
+    /// <summary>Npgsql allows none after a positional parameter, or one for output.</summary>
+    public static bool AllowsSecondStatement(DbParameter parameter) =>
+        parameter is { ParameterName: not "", Direction: ParameterDirection.Input };
+
     /// <summary>Puts the command into this transaction, and lets its statements commit when they would without it.</summary>
     /// <param name="command">It is about to run.</param>
     /// <param name="table">The fence's table.</param>
@@ -50,8 +54,8 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
         bool isProcedure = command.CommandType != CommandType.Text || TransactionStatements.CallsProcedure(code);
         HasSeveral = isProcedure || command.CommandText.AsSpan().TrimEnd("; \r\n").Contains(';');
         // A loop over the claimed rows would otherwise hold their locks, and a crash in it would undo the claim.
-        if (returnsRows && !isProcedure && table.CommitAfterEffect is { } commit && command.Parameters is not [{ ParameterName: "" }, ..]
-            && StatementText.Writes(code))
+        if (returnsRows && !isProcedure && table.CommitAfterEffect is { } commit && StatementText.Writes(code)
+            && command.Parameters.Cast<DbParameter>().All(AllowsSecondStatement))
         {
             command.CommandText += code.TrimEnd().EndsWith(';') ? $"\n{commit}" : $"\n;{commit}";
             MayEndItself = true;

@@ -49,8 +49,7 @@ internal sealed partial class InlineCheck(Func<Task<int>> execute)
     private static bool CanFollow(DbCommand command, string code) =>
         command.CommandType == CommandType.Text && OneWrite().IsMatch(code) && command.Parameters.Cast<DbParameter>().All(IsPlain);
 
-    /// <summary>A positional parameter allows no second statement, and an output parameter would read the check's row.</summary>
-    private static bool IsPlain(DbParameter parameter) => parameter is { ParameterName: not "", Direction: ParameterDirection.Input }
+    private static bool IsPlain(DbParameter parameter) => CommandTransaction.AllowsSecondStatement(parameter)
         && (parameter.Value is null or DBNull || CanBeSentTwice(parameter.Value.GetType()));
 
     /// <summary>Any other object may be used up by then, as a stream or a lazy sequence is.</summary>

@@ -50,7 +50,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     public Savepoints Savepoints => field ??= new(this);
 
-    public SharedSession Session => field ??= new(this);
+    public AtomicSession Session => field ??= new(this);
 
     /// <summary>How the latest queries free the connection, if they are still open. Each turn empties it.</summary>
     public ConcurrentQueue<Func<Task>> BeforeNextCommand { get; } = [];

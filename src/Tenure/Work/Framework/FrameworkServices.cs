@@ -27,9 +27,20 @@ internal static class FrameworkServices
                 continue;
             }
 
-            // As an object, it is in no list of services of its type.
+            if (own.ServiceType == typeof(ILoggerFactory) && own.ImplementationFactory is { } loggers)
+            {
+                // This wrapper disposes of what it wraps, and Serilog's factory would close its sinks twice.
+                services[index] = new Decorated(own.ServiceType, scope => wrap(loggers(scope)), own.Lifetime);
+                continue;
+            }
+
+            // As an object, it is in no list of services of its type. A test may remove a cache with its dependencies, so the
+            // container must not validate that copy.
             object key = new();
-            services.Add(own.ImplementationFactory is { } create
+            Func<IServiceProvider, object>? create = own.ImplementationFactory;
+            if (own.ServiceType == typeof(IDistributedCache))
+                create ??= scope => ActivatorUtilities.CreateInstance(scope, own.ImplementationType!);
+            services.Add(create is not null
                 ? new ServiceDescriptor(typeof(object), key, (scope, _) => create(scope), own.Lifetime)
                 : new ServiceDescriptor(typeof(object), key, own.ImplementationType!, own.Lifetime));
             services[index] = new Decorated(own.ServiceType, scope => wrap(scope.GetRequiredKeyedService<object>(key)), own.Lifetime);

@@ -64,13 +64,17 @@ internal sealed partial record SessionChange(SessionChangeKind Kind, string Name
             select new SessionChange(kind, StatementText.NameOf(name.Value), isLocal);
     }
 
+    public static IEnumerable<string> VariablesIn(string statement) =>
+        Mention().Matches(statement).Select(each => StatementText.NameOf(each.Value));
+
     /// <summary>Whether a statement does nothing but change settings or variables.</summary>
     public static bool OnlySets(string statement) => StartOfSetting().IsMatch(statement);
 
     [GeneratedRegex(
         """
         ^[\s(]*(SELECT|WITH|VALUES|TABLE|INSERT|UPDATE|DELETE|MERGE|REPLACE|TRUNCATE|CALL|DO|EXECUTE|FETCH|MOVE|COPY|LOCK|NOTIFY|SIGNAL
-        |SHOW|DESCRIBE|EXPLAIN|ANALYZE|CREATE|ALTER|DROP|COMMENT|GRANT|REVOKE|REFRESH|REINDEX|CLUSTER|BEGIN|END)\b
+        |LOAD\s+(DATA|XML)|SHOW|DESC|DESCRIBE|EXPLAIN|ANALYZE|CHECKSUM
+        |CREATE|ALTER|DROP|COMMENT|GRANT|REVOKE|REFRESH|REINDEX|CLUSTER|BEGIN|END)\b
         """,
         Sql)]
     private static partial Regex Ordinary();
@@ -90,7 +94,11 @@ internal sealed partial record SessionChange(SessionChangeKind Kind, string Name
 
     /// <summary>The level of a session would not apply to a transaction that has begun. Its count of changes includes Tenure's.</summary>
     [GeneratedRegex(
-        @"^SET\s+((LOCAL\s+)?(?<present>TRANSACTION)\b | .*(\bTRANSACTION|_isolation|_read_only)\b) | \btotal_changes\s*\(", Sql)]
+        """
+        ^SET\s+((LOCAL\s+)?(?<present>TRANSACTION)\b | .*(\bTRANSACTION|(transaction|\btx)_(isolation|read_only))\b)
+        | \btotal_changes\s*\(
+        """,
+        Sql)]
     private static partial Regex OfTransaction();
 
     [GeneratedRegex(
@@ -137,6 +145,9 @@ internal sealed partial record SessionChange(SessionChangeKind Kind, string Name
         """,
         Sql)]
     private static partial Regex Local();
+
+    [GeneratedRegex(@"(?<=(?<!@)@)\w+", Sql)]
+    private static partial Regex Mention();
 
     [GeneratedRegex(@"^USE\s+(?<name>\w+)\z", Sql)]
     private static partial Regex Use();

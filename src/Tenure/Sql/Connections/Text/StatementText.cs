@@ -21,6 +21,7 @@ internal static partial class StatementText
         .Replace(text, match => match.ValueSpan[0] switch
         {
             '-' or '/' or '#' => " ",
+            '"' when hasBackslashEscapes => " _ ",
             '"' or '`' or '[' => $" _{NameOf(match.Value)} ",
             _ => " _ ",
         });

@@ -9,7 +9,7 @@ namespace Tenure;
 /// if this one can be seen to be in the state that its own would have: see docs/dev/adr/0102.
 /// </summary>
 /// <remarks>Its state changes only during a turn on the connection.</remarks>
-internal sealed class SharedSession(AtomicTransaction atomic)
+internal sealed class AtomicSession(AtomicTransaction atomic)
 {
     private readonly ConditionalWeakTable<WorkConnection, object?> _admitted = [];
 
@@ -42,7 +42,7 @@ internal sealed class SharedSession(AtomicTransaction atomic)
             List<SessionChange> changes = [.. SessionChange.In(statement, command.CommandText, atomic.Provider.HasLocalSettings)];
             bool isPreparation = changes is [] && (IsPreparing || _present.ContainsKey(statement));
             if (isPreparation) changes.Add(new(SessionChangeKind.Setting, statement, IsLocal: false));
-            if (!isPreparation && !SessionChange.OnlySets(statement)) ThrowIfAffected(user, statement, changes);
+            if (!isPreparation && !SessionChange.OnlySets(statement)) ThrowIfAffected(user, command, statement, changes);
             // A local change in a command of its own would have no effect without Tenure, so it is meant for the run's transaction.
             foreach (SessionChange change in changes.Where(each => !each.IsLocal || transaction is not null || statements.Length > 1))
                 Apply(change, user, transaction, command, statement);
@@ -60,6 +60,9 @@ internal sealed class SharedSession(AtomicTransaction atomic)
     private static string OwnerOf(Delegate function) => function.Method.DeclaringType is { Name: ['<', ..], DeclaringType: { } outer }
         ? outer.Name
         : function.Method.DeclaringType?.Name ?? function.Method.Name;
+
+    private static IEnumerable<object?> ValuesOf(DbParameter parameter) =>
+        parameter.Value is System.Collections.ICollection list ? list.Cast<object?>().Append(list.Count) : [parameter.Value];
 
     private void Admit(WorkConnection user)
     {
@@ -110,15 +113,24 @@ internal sealed class SharedSession(AtomicTransaction atomic)
         return true;
     }
 
-    private void ThrowIfAffected(WorkConnection user, string statement, List<SessionChange> changes)
+    private void ThrowIfAffected(WorkConnection user, DbCommand command, string statement, List<SessionChange> changes)
     {
         foreach (State present in _present.Values)
         {
             State? own = _own.Find(each => each.User == user.Driver && each.IsLive() && each.Is(present.Change.Name));
-            if (own == present || (present.Change.Kind != SessionChangeKind.Creation && own?.Value == present.Value)) continue;
-            bool concerns = present.Change.Kind is SessionChangeKind.Setting or SessionChangeKind.Reset
-                || changes.Any(each => present.Is(each.Name) && each.Kind != SessionChangeKind.Variable)
-                || StatementText.WordsOf(statement).Any(present.Is);
+            // Only a setting can be made twice with the same result.
+            bool isSetting = present.Change.Kind is SessionChangeKind.Setting or SessionChangeKind.Reset;
+            if (ReferenceEquals(own, present) || (isSetting && own?.Value == present.Value)) continue;
+            bool concerns = present.Change.Kind switch
+            {
+                SessionChangeKind.Creation => changes.Any(each => present.Is(each.Name))
+                    || StatementText.WordsOf(statement).Any(present.Is),
+                // A parameter looks like a variable.
+                SessionChangeKind.Variable => SessionChange.VariablesIn(statement).Any(present.Is)
+                    && !changes.Any(each => present.Is(each.Name))
+                    && !command.Parameters.Cast<DbParameter>().Any(each => present.Is(StatementText.NameOf(each.ParameterName))),
+                _ => true,
+            };
             if (!concerns) continue;
             string owner = present.Change.IsLocal ? "transaction" : "connection";
             string end = present.Change.Kind == SessionChangeKind.Creation ? "drop a temporary table or release a lock before that ends"
@@ -145,8 +157,8 @@ internal sealed class SharedSession(AtomicTransaction atomic)
         }
 
         (long closes, long number) = (user.Closes, _commands);
-        string? value = change.Kind == SessionChangeKind.Reset ? null
-            : string.Join('\0', command.Parameters.Cast<DbParameter>().Select(each => each.Value).Prepend(command.CommandText));
+        string? value = change.Kind != SessionChangeKind.Setting ? null
+            : string.Join('\0', command.Parameters.Cast<DbParameter>().SelectMany(ValuesOf).Prepend(command.CommandText));
         _own.Add(_present[change.Name] = new(change, statement, value, user.Driver, IsLive));
 
         // PostgreSQL undoes a change with its transaction.
