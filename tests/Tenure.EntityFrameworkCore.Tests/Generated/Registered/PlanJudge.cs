@@ -29,7 +29,8 @@ internal sealed class PlanJudge(PlanTrial trial, Snapshot unfenced, Exception? o
     /// <summary>The refusal of an atomic run says what to use instead.</summary>
     public static bool IsRefusal(Exception? error, bool isSeed) => error is InvalidOperationException
         && (error.Message.Contains(isSeed ? "RunAtStartup" : "AddJob", StringComparison.Ordinal)
-            || error.Message.Contains("Leadership.Suppress", StringComparison.Ordinal));
+            || error.Message.Contains("Leadership.Suppress", StringComparison.Ordinal)
+            || error.Message.Contains("ChangeTracker.Clear", StringComparison.Ordinal));
 
     private bool IsRefusal(Exception? error) => IsRefusal(error, _plan.Kind == Kind.Seed);
 

@@ -125,11 +125,6 @@ internal sealed class PlanTrial(Plan plan, Lane lane)
         if (plan.Kind is Kind.TenantJob or Kind.AtomicTenantJob)
             scope.ServiceProvider.GetRequiredService<CurrentTenant>().Id = Books.Tenant;
         await new Work(scope.ServiceProvider).RunAsync(execution);
-
-        // The manual promises that an atomic job's own contexts are saved.
-        if (!plan.IsAtomic || plan.Setup.Wiring == Wiring.NoContexts) return;
-        await scope.ServiceProvider.GetRequiredService<Office>().SaveChangesAsync();
-        await scope.ServiceProvider.GetRequiredService<Branch>().SaveChangesAsync();
     }
 
     private async Task<PlanHost> PlayAsync()

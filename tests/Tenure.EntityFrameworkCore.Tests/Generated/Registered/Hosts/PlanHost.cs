@@ -10,8 +10,14 @@ internal sealed class Work(IServiceProvider services)
     public async Task RunAsync(Execution execution)
     {
         await new Client(execution, services, book: 1).RunAsync(execution.Plan.Root.Body);
-        if (execution.Plan.Setup.Wiring == Wiring.NoContexts) return;
-        execution.OnReturned([services.GetRequiredService<Office>(), services.GetRequiredService<Branch>()]);
+        if (!execution.Plan.IsAtomic || execution.Plan.Setup.Wiring == Wiring.NoContexts) return;
+        DbContext[] own = [services.GetRequiredService<Office>(), services.GetRequiredService<Branch>()];
+        foreach (DbContext context in own.Where(each => each.ChangeTracker.HasChanges()))
+        {
+            // Most programs end with a save, so that few of them are only refused.
+            if (execution.Plan.Seed % 4 == 0) execution.Provoke(Cause.Unsaved);
+            else await context.SaveChangesAsync(execution.Token);
+        }
     }
 }
 

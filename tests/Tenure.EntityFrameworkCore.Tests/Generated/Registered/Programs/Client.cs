@@ -9,7 +9,7 @@ namespace Tenure.EntityFrameworkCore.Tests.Generated.Registered;
 internal enum Cause
 {
     SecondDatabase, ForeignContext, Overlap, RawTransaction, Isolation, TransactionScope, Ddl, AbortedTransaction, SharedRollback,
-    UnsavedAfterRollback, OutsideWrite,
+    Unsaved, OutsideWrite, OutsideRead,
 }
 
 /// <summary>One execution of a program, with or without Tenure. It records what could justify a refusal.</summary>
@@ -17,7 +17,6 @@ internal sealed class Execution(Plan plan, Lane lane, Attempt? attempt, Cancella
 {
     private readonly List<Client> _writes = [];
     private readonly Dictionary<Cause, bool> _causes = [];
-    private readonly HashSet<DbContext> _rolledBack = [];
 
     public Plan Plan => plan;
 
@@ -62,18 +61,10 @@ internal sealed class Execution(Plan plan, Lane lane, Attempt? attempt, Cancella
         lock (_writes) _writes.Add(writer);
     }
 
-    /// <summary>Call it when the program has returned.</summary>
-    public void OnReturned(IEnumerable<DbContext> ownContexts)
-    {
-        if (ownContexts.Any(context => _rolledBack.Contains(context) && context.ChangeTracker.HasChanges()))
-            Provoke(Cause.UnsavedAfterRollback, isCertain: false);
-    }
-
     public void OnRollback(Client owner, int mark)
     {
         lock (_writes)
         {
-            if (owner.Context is not null) _rolledBack.Add(owner.Context);
             if (_writes.Skip(mark).Any(writer => writer != owner && writer is not null)) Provoke(Cause.SharedRollback, isCertain: false);
             for (int index = mark; index < _writes.Count; index++)
             {

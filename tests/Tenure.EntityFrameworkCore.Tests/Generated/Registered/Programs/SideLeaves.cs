@@ -24,6 +24,8 @@ internal static class SideLeaves
     public static Step Read(Outside way, string query) => new($"{Marker}, read with {way}: {query}", async client =>
     {
         await using DbConnection connection = Connect(client, way);
+        // The program never changes the number of totals, but Tenure sees only the table's name.
+        if (client.Execution.Mark() > 0) client.Execution.Provoke(Cause.OutsideRead, isCertain: false);
         client.Mix(await connection.ExecuteScalarAsync<int>(query));
     });
 
