@@ -24,12 +24,8 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         NearbyContexts.Of(run).Keep(owner);
         if (Providers.IsInMemory(owner.Database))
         {
-            await work();
-            lost.ThrowIfCancellationRequested();
-            // A test must fail as the run would in production.
-            if (run.FindUnsaved!() is not { } context) return;
-            throw new InvalidOperationException(
-                $"An atomic job or a seed cannot leave changes unsaved in a {context}: {AtomicTransaction.SaveOrDiscard}");
+            await RunInMemoryAsync(run, work, lost);
+            return;
         }
 
         Participants all = run.Features.Get<Participants>();
@@ -60,7 +56,7 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
                 JoinUnlessDisposed(context);
             // SQLite's settings cannot change in a transaction, so there the interceptors do not run again.
             if (wasClosed && (all.Setup is "" || atomic.Provider.HasUsers)) await holder.CloseAsync();
-            if (wasClosed && all.Setup is not "" && atomic.Provider.HasUsers) await RepeatSetupAsync();
+            if (wasClosed && all.Setup is not "" && atomic.Provider.HasUsers) await RepeatSetupAsync(atomic, holder, lost);
             AtomicRun strategy = new(owner);
             try
             {
@@ -70,15 +66,6 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             {
                 strategy._hasEnded = true;
             }
-        }
-
-        // The first opening preceded the run, whose session has not seen those statements.
-        async Task RepeatSetupAsync()
-        {
-            atomic.Session.IsPreparing = true;
-            await holder.OpenAsync(lost);
-            atomic.Session.IsPreparing = false;
-            await holder.CloseAsync();
         }
 
         async Task RunUnlessLostAsync()
@@ -109,6 +96,16 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
 
     protected override bool ShouldRetryOn(Exception exception) => false;
 
+    /// <summary>A test must fail as the run would in production.</summary>
+    private static async Task RunInMemoryAsync(IEffect run, Func<Task> work, CancellationToken lost)
+    {
+        await work();
+        lost.ThrowIfCancellationRequested();
+        if (run.FindUnsaved!() is not { } context) return;
+        throw new InvalidOperationException(
+            $"An atomic job or a seed cannot leave changes unsaved in a {context}: {AtomicTransaction.SaveOrDiscard}");
+    }
+
     private static async Task<bool> OpenAsync(DbContext owner, IRelationalConnection holder, CancellationToken lost)
     {
         ContextState? state = ContextFences.Of(owner)?.Find(owner)?.State;
@@ -121,6 +118,15 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         {
             state?.IsOpeningAtomic = false;
         }
+    }
+
+    /// <summary>The first opening preceded the run, whose session has not seen the statements of the interceptors.</summary>
+    private static async Task RepeatSetupAsync(AtomicTransaction atomic, IRelationalConnection holder, CancellationToken lost)
+    {
+        atomic.Session.IsPreparing = true;
+        await holder.OpenAsync(lost);
+        atomic.Session.IsPreparing = false;
+        await holder.CloseAsync();
     }
 
     private static void JoinUnlessDisposed(DbContext context)

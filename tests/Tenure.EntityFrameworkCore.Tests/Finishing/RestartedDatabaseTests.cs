@@ -70,20 +70,20 @@ public sealed class RestartedDatabaseTests
             Interlocked.Increment(ref payments);
             paid.TrySetResult(token);
             await mayRecord.Task;
-            await Eventually.IsTrueAsync("the payment is recorded", _ => TryRecordAsync());
+            await Eventually.IsTrueAsync("the payment is recorded", _ => TryRecordAsync(database));
         }
+    }
 
-        async Task<bool> TryRecordAsync()
+    private static async Task<bool> TryRecordAsync(NewDatabase database)
+    {
+        try
         {
-            try
-            {
-                await using NpgsqlConnection own = new(database.ConnectionString);
-                return await own.ExecuteAsync("INSERT INTO orders (text) VALUES ('paid')") == 1;
-            }
-            catch (DbException)
-            {
-                return false;
-            }
+            await using NpgsqlConnection own = new(database.ConnectionString);
+            return await own.ExecuteAsync("INSERT INTO orders (text) VALUES ('paid')") == 1;
+        }
+        catch (DbException)
+        {
+            return false;
         }
     }
 }

@@ -1,4 +1,4 @@
--- AtomicTransaction (literal)
+-- AtomicSession (literal)
 CALL
 
 -- AtomicTransaction (literal)
@@ -7,11 +7,20 @@ RELEASE SAVEPOINT tenure_command
 -- AtomicTransaction (literal)
 ROLLBACK TO SAVEPOINT tenure_command; RELEASE SAVEPOINT tenure_command
 
+-- CommandTransaction (literal)
+RELEASE SAVEPOINT tenure_command
+
+-- CommandTransaction (literal)
+SAVEPOINT tenure_command
+
 -- ConnectionSettings (literal)
 RESET
 
 -- ReopenCheck (literal)
 BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY
 
--- WorkConnection (literal)
-PRAGMA foreign_keys together with other statements
+-- TransactionStatements (literal)
+LOCK TABLES, which locks out the fence. Use BeginTransaction, and SELECT with FOR UPDATE
+
+-- TransactionStatements (literal)
+PRAGMA foreign_keys in a fenced transaction. Open the connection, and send it as a command of its own

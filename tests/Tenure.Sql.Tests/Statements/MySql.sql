@@ -1031,6 +1031,10 @@ ROLLBACK TO SAVEPOINT tenure_log; RELEASE SAVEPOINT tenure_log
 SELECT routine_name, routine_definition FROM information_schema.routines
 WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')
 
+-- MySqlProvider (literal)
+SELECT routine_name, routine_definition FROM information_schema.routines
+WHERE routine_type = 'PROCEDURE' AND routine_schema = DATABASE()
+
 -- MySqlRecordTable (literal)
 SELECT REPLACE(CONCAT(@@global.read_only, @@global.innodb_read_only), 'OFF', '0') = '00'
 

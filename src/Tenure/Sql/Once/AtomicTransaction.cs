@@ -164,7 +164,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         bool isOwnError = errorsAbort && user == _lastUser && user == Savepoints.InnermostOwner;
         await TakeTurnAsync(command, checksFirst: !isOwnError);
         Session.Enter(caller, command, code);
-        if (user != _lastUser && TransactionStatements.AsksAboutLastCommand(code))
+        if (user != _lastUser && TransactionStatements.ReportsOnLastCommand(code))
         {
             throw Refuse(
                 $"run {StatementText.Quote(code)} after a command of another connection, on which it would report",

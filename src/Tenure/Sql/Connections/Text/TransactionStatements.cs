@@ -33,7 +33,7 @@ internal static partial class TransactionStatements
     public static bool CallsProcedure(string code) => Call().IsMatch(code);
 
     /// <summary>Whether the first statement asks its session about an earlier command.</summary>
-    public static bool AsksAboutLastCommand(string code) => Diagnostics().IsMatch(code) || LastInsertion().IsMatch(code);
+    public static bool ReportsOnLastCommand(string code) => Diagnostics().IsMatch(code) || LastInsertion().IsMatch(code);
 
     /// <summary>Returns the first statement that begins or ends a transaction, or null.</summary>
     public static string? FindControl(string code)
