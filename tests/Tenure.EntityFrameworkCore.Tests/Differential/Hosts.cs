@@ -102,12 +102,12 @@ internal sealed class Hosts(Site site, Setup setup, int number) : IAsyncDisposab
             // These callbacks run in reverse order, so this one follows the disposal of the request's services.
             Run run = _run;
             context.Response.OnCompleted(async () => run.RequestEnded.TrySetResult());
-            return next(context);
+            return run.Endpoint = next(context);
         });
         app.MapPost("/", ServeAsync).RequireLeader();
         return app;
 
-        async Task ServeAsync(HttpContext context) => await (_run.Endpoint = _run.CallAsync(new Code(context.RequestServices)));
+        Task ServeAsync(HttpContext context) => _run.CallAsync(new Code(context.RequestServices));
     }
 
     private async Task RequestAsync(IHost host)

@@ -48,7 +48,7 @@ internal sealed class OutputLoggerProvider : ILoggerProvider
     {
         /// <summary>The library's background log can have inherited the context of a run, but writes the lines of all jobs.</summary>
         private static OutputBuffer? Output =>
-        BackgroundLogger.Happened is null && RunContext.Current?.Effect is TickAttempt attempt ? attempt.Run.Output : null;
+        BackgroundLogger.Happened is null && RunContext.Shown?.Effect is TickAttempt attempt ? attempt.Run.Output : null;
 
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;

@@ -18,9 +18,7 @@ public sealed partial class Leadership
     /// It stays set after the leadership has ended, so that a late write still carries the old token and is refused. Only a job or
     /// a seed that has succeeded lets go: in the tasks that it has left running, this is then null.
     /// </remarks>
-    public static Leadership? Current => RunFlow.Current?.Suppression is { IsOfFramework: true, Run: { HasLetGo: false } logged }
-        ? logged.Leadership
-        : RunContext.Current?.Leadership;
+    public static Leadership? Current => RunContext.Shown?.Leadership;
 
     /// <summary>
     /// Leaves the current job or work, for a write that is meant to land in any case. Until you dispose of the result, the calling

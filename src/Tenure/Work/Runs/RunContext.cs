@@ -16,6 +16,10 @@ internal sealed class RunContext(Leadership leadership)
     /// <summary>The run of the calling code, unless that has let go.</summary>
     public static RunContext? Current => RunFlow.Current?.Run is { HasLetGo: false } run ? run : null;
 
+    /// <summary>The same for a log's provider, which writes outside the run, but may record whose line it has got.</summary>
+    public static RunContext? Shown =>
+        RunFlow.Current?.Suppression is { IsOfFramework: true, Run: { HasLetGo: false } left } ? left : Current;
+
     public Leadership Leadership => leadership;
 
     public FencingToken Token => leadership.Token;
