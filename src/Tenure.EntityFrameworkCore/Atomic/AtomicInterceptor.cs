@@ -11,12 +11,15 @@ internal sealed class AtomicInterceptor(ContextFences fences) : DbCommandInterce
     public DbConnection ConnectionCreated(ConnectionCreatedEventData eventData, DbConnection result) =>
         Participant.Join(fences, eventData.Context, result)?.Connection ?? (result as WorkConnection)?.Driver ?? result;
 
-    public InterceptionResult ConnectionOpening(DbConnection connection, ConnectionEventData eventData, InterceptionResult result) =>
-        Join(eventData, result);
+    public InterceptionResult ConnectionOpening(DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
+    {
+        Participant.Join(fences, eventData.Context)?.OnOpening();
+        return result;
+    }
 
     public ValueTask<InterceptionResult> ConnectionOpeningAsync(
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result, CancellationToken cancellationToken = default) =>
-        new(Join(eventData, result));
+        new(ConnectionOpening(connection, eventData, result));
 
     public InterceptionResult<DbTransaction> TransactionStarting(
         DbConnection connection, TransactionStartingEventData eventData, InterceptionResult<DbTransaction> result) =>

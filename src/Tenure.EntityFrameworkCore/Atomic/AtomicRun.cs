@@ -56,7 +56,7 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
                 JoinUnlessDisposed(context);
             // SQLite's settings cannot change in a transaction, so there the interceptors do not run again.
             if (wasClosed && (all.Setup is "" || atomic.Provider.HasUsers)) await holder.CloseAsync();
-            if (wasClosed && all.Setup is not "" && atomic.Provider.HasUsers) await RepeatSetupAsync(atomic, holder, lost);
+            if (wasClosed && all.Setup is not "" && atomic.Provider.HasUsers) await RepeatSetupAsync(holder, lost);
             AtomicRun strategy = new(owner);
             try
             {
@@ -103,7 +103,7 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         lost.ThrowIfCancellationRequested();
         if (run.FindUnsaved!() is not { } context) return;
         throw new InvalidOperationException(
-            $"An atomic job or a seed cannot leave changes unsaved in a {context}: {AtomicTransaction.SaveOrDiscard}");
+            $"An atomic job or a seed cannot leave changes unsaved in its {context}: {AtomicTransaction.SaveOrDiscard}");
     }
 
     private static async Task<bool> OpenAsync(DbContext owner, IRelationalConnection holder, CancellationToken lost)
@@ -121,11 +121,9 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
     }
 
     /// <summary>The first opening preceded the run, whose session has not seen the statements of the interceptors.</summary>
-    private static async Task RepeatSetupAsync(AtomicTransaction atomic, IRelationalConnection holder, CancellationToken lost)
+    private static async Task RepeatSetupAsync(IRelationalConnection holder, CancellationToken lost)
     {
-        atomic.Session.IsPreparing = true;
         await holder.OpenAsync(lost);
-        atomic.Session.IsPreparing = false;
         await holder.CloseAsync();
     }
 

@@ -63,6 +63,13 @@ internal sealed class Participant(IRelationalConnection holder, ContextState sta
         return participant;
     }
 
+    /// <summary>EF Core counts an opening only after the last interceptor has prepared the session.</summary>
+    public void OnOpening()
+    {
+        (int openings, long closes) = (EntityFrameworkInternals.CountOpenings(holder), connection.Closes);
+        connection.IsPreparing = () => connection.Closes == closes && EntityFrameworkInternals.CountOpenings(holder) == openings;
+    }
+
     /// <summary>Gives the context its own connection back, before a pool hands it on.</summary>
     public void Leave()
     {

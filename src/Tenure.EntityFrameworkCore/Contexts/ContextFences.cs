@@ -32,6 +32,8 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
         ContextState? state = ContextState.Find(context);
         if (state is { IsUnfenced: true } or { Participant: not null }) return null;
         RunOrigin origin = state?.Origin ?? default;
+        // If a scoped cache saves the run's own context, it also saves the run's changes.
+        ignoresSuppression |= origin.Run is not null && RunFlow.Current?.Suppression?.IsOfFramework == true;
         RunContext? run = ignoresSuppression && state is not null ? origin.FindUnsuppressed(Fences) : origin.Find(Fences);
         if (run is null || Providers.IsInMemory(context.Database)) return null;
 

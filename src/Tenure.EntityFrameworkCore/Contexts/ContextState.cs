@@ -31,6 +31,9 @@ internal sealed class ContextState
     /// <summary>Null unless a failed delegate has left the tracker dirty, and no later one has committed on a clean tracker.</summary>
     public Leftovers? Leftovers { get; set; }
 
+    /// <summary>The entities of the last save that the fence has refused.</summary>
+    public object[]? Refused { get; set; }
+
     /// <summary>The last claim of <c>ClaimOnceAsync</c>.</summary>
     public ContextClaim? Claim { get; set; }
 

@@ -27,12 +27,13 @@ internal static class EntityFrameworkInternals
     private static readonly FieldInfo? Services = typeof(DbContext).GetField("_contextServices", Private);
     private static readonly FieldInfo? Connection = typeof(RelationalConnection).GetField("_connection", Private);
     private static readonly FieldInfo? Owned = typeof(RelationalConnection).GetField("_connectionOwned", Private);
+    private static readonly FieldInfo? Openings = typeof(RelationalConnection).GetField("_openedCount", Private);
     private static readonly FieldInfo? Disposed = typeof(RelationalTransaction).GetField("_disposed", Private);
     private static readonly FieldInfo? InUse = typeof(ConcurrencyDetector).GetField("_inCriticalSection", Private);
 
     public static bool HasFields =>
         Services is not null && Options?.FieldType == typeof(DbContextOptions) && Disposed?.FieldType == typeof(bool)
-        && Connection?.FieldType == typeof(DbConnection) && Owned?.FieldType == typeof(bool);
+        && Connection?.FieldType == typeof(DbConnection) && Owned?.FieldType == typeof(bool) && Openings?.FieldType == typeof(int);
 
     /// <summary>Adds an extension whose services replace those of all others, also of the ones that are added later.</summary>
     public static void AddLast(DbContextOptionsBuilder builder, ContextExtension extension)
@@ -93,6 +94,8 @@ internal static class EntityFrameworkInternals
 
     /// <summary>Whether the context's end closes its connection.</summary>
     public static bool OwnsConnection(IRelationalConnection of) => (bool)Owned!.GetValue(of)!;
+
+    public static int CountOpenings(IRelationalConnection of) => (int)Openings!.GetValue(of)!;
 
     /// <summary>Call it in the context's constructor.</summary>
     public static void ReplaceOptions(DbContext of, DbContextOptions options) => Options!.SetValue(of, options);

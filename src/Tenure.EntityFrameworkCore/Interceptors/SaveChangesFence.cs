@@ -18,13 +18,14 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
             if (connection.Atomic is { } atomic && WolverineOutbox.HasMessages(atomic.Run)) throw atomic.RefuseOutbox();
             // With a savepoint of its own, a failed save does not abort the run's transaction.
             UseTransaction(context);
+            if (connection.Atomic?.ErrorsAbort == true) context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
             return result;
         }
 
         LeaderContext? leader = fences.Find(context);
         if (leader is not null) FailureCleanup.ForgetDisposedTransaction(context);
-        // A transient error here would be outside EF Core's retries.
-        leader?.ThrowIfCannotWrite(readsFence: false);
+        if (leader is not null) ThrowIfCannotWrite(context, leader);
+        else if (RunFlow.IsSuppressed) RefusedChanges.ThrowIfLeftIn(context);
         // Even ExecuteUnfencedAsync should not save what a rolled-back transaction has left in the tracker.
         if (ContextState.Find(context) is not { } state) return result;
         if (state.Claim is { LacksCommit: true, IsCurrent: false } claim) throw claim.HasFailed();
@@ -43,6 +44,20 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
         DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default) =>
         new(SavingChanges(eventData, result));
 
+    private static void ThrowIfCannotWrite(DbContext context, LeaderContext leader)
+    {
+        try
+        {
+            // A transient error here would be outside EF Core's retries.
+            leader.ThrowIfCannotWrite(readsFence: false);
+        }
+        catch (FenceRefusedException)
+        {
+            RefusedChanges.Remember(context);
+            throw;
+        }
+    }
+
     /// <summary>If the application wants none, each command is fenced by itself.</summary>
     private static void UseTransaction(DbContext context)
     {
@@ -53,6 +68,7 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
     private static void OnFailed(object? context, SaveChangesFailedEventArgs failure)
     {
         FailureCleanup.AfterRollback((DbContext?)context);
+        if (failure.Exception is FenceException or { InnerException: FenceException }) RefusedChanges.Remember((DbContext)context!);
         // No interceptor of commands sees the error of a batch's later statement.
         if (failure.Exception.InnerException is DbException error && RunContext.Current is { } run) GuardRefusals.Report(run.Token, error);
     }

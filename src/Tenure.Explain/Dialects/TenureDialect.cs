@@ -181,6 +181,7 @@ internal static partial class TenureDialect
             ", so a takeover from it waits for its lease", "': no fast takeover, so", "': ZooKeeper grants a session timeout of",
             "because the node was created without this candidate", ", which is not a candidate: ", "' did not raise the fence to token",
             "': the host stops its services after", ", so the host starts without its check", "': the configuration now names PostgreSQL",
+            ", so its work may finish its writes", "': after an outage, a former leader has ",
             "add CreatePerLeadership for it", "': the new schedule repeats a period",
             "': the leader's work has returned, and has run again",
             "': a fenced write of the leader has failed", "': a decorator of IHostedService", " is started a second time, which a host",

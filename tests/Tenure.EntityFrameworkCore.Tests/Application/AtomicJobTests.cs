@@ -218,7 +218,7 @@ public abstract partial class AtomicJobTests(Database database)
             await next.CommitAsync();
         }));
 
-        refusal.Message.ShouldEndWith("unsaved in a Shop: call SaveChanges before it returns, or discard them with ChangeTracker.Clear().");
+        refusal.Message.ShouldEndWith("in its Shop: call SaveChanges before it returns, or discard them with ChangeTracker.Clear().");
         host.Tester.WouldRetry.ShouldBeFalse();
         (await database.ReadAsync()).ShouldBe(["seed"]);
     }

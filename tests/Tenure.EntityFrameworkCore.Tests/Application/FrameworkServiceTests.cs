@@ -57,6 +57,27 @@ public sealed class FrameworkServiceTests(PostgresDatabase database, SqliteDatab
         host.Services.GetRequiredService<Store>().Scope.ShouldBe(host.Name);
     }
 
+    [SkippableFact]
+    public async Task A_suppressed_save_does_not_write_what_the_fence_has_refused()
+    {
+        await using AtomicHost host = new(database) { IsAtomic = false };
+        Exception? refusal = null;
+        await host.StartAsync(async job =>
+        {
+            await Should.ThrowAsync<FenceRefusedException>(() => job.Shop.AddOrderAsync("stale"));
+            using IDisposable outside = Leadership.Suppress();
+            refusal = await Record.ExceptionAsync(() => job.Shop.AddOrderAsync("with the stale one"));
+            job.Shop.ChangeTracker.Clear();
+            await job.Shop.AddOrderAsync("audit");
+        });
+        host.Tester.IsFormerLeader = true;
+
+        await Record.ExceptionAsync(() => host.Tester.RunJobAsync(host.Name));
+
+        refusal.ShouldBeOfType<InvalidOperationException>().Message.ShouldContain("ChangeTracker.Clear()");
+        (await database.ReadAsync()).ShouldBe(["seed", "audit"]);
+    }
+
     /// <summary>With a token that can be cancelled, the cache calls the factory without the caller's execution context.</summary>
     [SkippableTheory]
     [InlineData(false)]
@@ -102,7 +123,6 @@ public sealed class FrameworkServiceTests(PostgresDatabase database, SqliteDatab
         await host.StopAsync();
 
         (await sqlite.ReadAsync()).ShouldBe(["seed", "stored", "admin"]);
-        host.Services.GetRequiredService<IKeyManager>().ShouldBeAssignableTo<IDeletableKeyManager>();
     }
 
     private static void AddStore(IServiceCollection services, Database database, string service, string way)

@@ -242,6 +242,7 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         await host.RunAsync(async job =>
         {
             job.Connection.ConnectionString += ";Command Timeout=600";
+            await job.Connection.OpenAsync();
             await using DbCommand command = job.Connection.CreateCommand();
             command.CommandText = "INSERT INTO orders (text) VALUES ('report')";
             await command.ExecuteNonQueryAsync();
@@ -249,6 +250,89 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         });
 
         (await Database.ReadAsync()).ShouldBe(["seed", "report", "600 s, saw 2"]);
+    }
+
+    [SkippableFact]
+    public async Task A_rollback_restores_a_setting_and_the_job_goes_on()
+    {
+        await using AtomicHost host = new(Database);
+
+        await host.RunAsync(async job =>
+        {
+            await job.Shop.Database.OpenConnectionAsync();
+            await job.Shop.Database.ExecuteSqlRawAsync("SET lock_timeout = '7s'");
+            await using (await job.Shop.Database.BeginTransactionAsync())
+                await job.Shop.Database.ExecuteSqlRawAsync("SET LOCAL lock_timeout = '1s'; SET LOCAL work_mem = '8MB'");
+            await job.Shop.Database.ExecuteSqlRawAsync("INSERT INTO orders (text) VALUES (current_setting('lock_timeout'))");
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "7s"]);
+    }
+
+    [SkippableFact]
+    public async Task A_rollback_that_would_undo_the_setting_of_another_context_is_refused()
+    {
+        await using AtomicHost host = new(Database);
+
+        InvalidOperationException refusal = await Should.ThrowAsync<InvalidOperationException>(() => host.RunAsync(async job =>
+        {
+            await job.Shop.Database.BeginTransactionAsync();
+            await job.PublishAsync(handler => handler.Shop.Database.ExecuteSqlRawAsync("SET lock_timeout = '7s'"));
+            await job.Shop.Database.RollbackTransactionAsync();
+        }));
+
+        refusal.Message.ShouldContain("roll back a transaction");
+    }
+
+    [SkippableFact]
+    public async Task What_an_interceptor_prepares_only_for_a_handler_does_not_reach_the_job()
+    {
+        TenantSetup setup = new();
+        await using AtomicHost host = new(Database)
+        {
+            AddLater = services => services.ConfigureDbContext<Shop>(options => options.AddInterceptors(setup)),
+        };
+
+        InvalidOperationException refusal = await Should.ThrowAsync<InvalidOperationException>(() => host.RunAsync(async job =>
+        {
+            setup.HasTenant = true;
+            await job.PublishAsync(handler => handler.Shop.AddOrderAsync("of the tenant"));
+            setup.HasTenant = false;
+            await job.Shop.Orders.CountAsync();
+        }));
+
+        refusal.Message.ShouldContain("after \"SELECT setseed(0)\"");
+    }
+
+    [SkippableFact]
+    public async Task A_failed_save_without_a_transaction_leaves_the_job_its_own()
+    {
+        await using AtomicHost host = new(Database);
+
+        await host.RunAsync(async job =>
+        {
+            job.Shop.Database.AutoTransactionBehavior = AutoTransactionBehavior.Never;
+            await Should.ThrowAsync<DbUpdateException>(() => job.Shop.AddOrderAsync("no \0 in a text"));
+            job.Shop.ChangeTracker.Clear();
+            await job.Shop.AddOrderAsync("next");
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "next"]);
+    }
+
+    [SkippableFact]
+    public async Task A_read_on_another_connection_is_refused_after_a_procedure()
+    {
+        await using AtomicHost host = new(Database);
+
+        InvalidOperationException refusal = await Should.ThrowAsync<InvalidOperationException>(() => host.RunAsync(async job =>
+        {
+            await job.Shop.Database.ExecuteSqlRawAsync("CREATE PROCEDURE clean() AS 'DELETE FROM orders' LANGUAGE sql");
+            await job.Shop.Database.ExecuteSqlRawAsync("CALL clean()");
+            await Database.ReadAsync();
+        }));
+
+        refusal.Message.ShouldContain("misses its writes to orders");
     }
 
     /// <summary>The last row fails, so a job that gets the others has not waited for the whole result.</summary>
@@ -479,5 +563,20 @@ public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJo
         public override Task ConnectionOpenedAsync(
             DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default) =>
             connection.ExecuteAsync("SELECT set_config('app.tenant', @Name, false)", this);
+    }
+
+    /// <summary>Calls a function that changes its session, as one that sets a tenant does.</summary>
+    private sealed class TenantSetup : DbConnectionInterceptor
+    {
+        public bool HasTenant { get; set; }
+
+        public override async Task ConnectionOpenedAsync(
+            DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default)
+        {
+            if (!HasTenant) return;
+            await using DbCommand command = connection.CreateCommand();
+            command.CommandText = "SELECT setseed(0)";
+            await command.ExecuteNonQueryAsync(cancellationToken);
+        }
     }
 }

@@ -55,8 +55,11 @@ public sealed class FailedWriteTests(SqliteDatabase database) : IClassFixture<Sq
         await using AsyncServiceScope singleton = leader.Services.CreateAsyncScope();
         Shop kept = leader.InWork(singleton.ServiceProvider.GetRequiredService<Shop>);
 
-        await using (await leader.Services.GetRequiredService<InMemoryElections>().TakeOverAsync(leader.Election))
+        await using (Leadership successor = await leader.Services.GetRequiredService<InMemoryElections>().TakeOverAsync(leader.Election))
         {
+            await using Shop other = database.Open();
+            await other.Database.OpenConnectionAsync();
+            await new SqlFence(leader.Election).RaiseAsync(other.Database.GetDbConnection(), successor.Token);
             await Should.ThrowAsync<FenceRefusedException>(() => kept.AddOrderAsync("late"));
             leader.Problems.ShouldBeEmpty();
         }

@@ -107,7 +107,7 @@ public abstract partial class WriteTests<TDatabase>
         ];
 
         foreach (Func<Shop, Task> way in ways)
-            (await Should.ThrowAsync<StartupStepException>(StartAsync(way))).Message.ShouldContain("unsaved in a Shop");
+            (await Should.ThrowAsync<StartupStepException>(StartAsync(way))).Message.ShouldContain("unsaved in its Shop");
         await StartAsync(other => other.AddOrderAsync("saved"));
 
         (await database.ReadAsync()).ShouldBe(["seed", "saved"]);

@@ -172,7 +172,8 @@ public sealed partial class AlertTests : IAsyncLifetime, IDisposable
             .ConfigureElections(election => election.Configure(TestHost.Sturdy).Configure(options => options.RetryDelay = Retries))
             .MigrateAtStartup()
             .RunWhileLeader<Reports>("outbox", (_, token) => Task.Delay(Timeout.Infinite, Unless("outbox", token)))
-            .AddAtomicJob<Reports>("report", "@yearly", (db, token) => db.AddRangeAsync([new Report(0)], Unless("report", token)),
+            .AddAtomicJob<Reports>(
+                "report", "@yearly", (db, token) => db.Add(new Report(0)).Context.SaveChangesAsync(Unless("report", token)),
                 options => options.Attempts = 1)
             .AddJob<Reports>("yearly", "@yearly", (_, _) => Task.CompletedTask)
             .AddJob<Reports>("manual", "@never", (_, _) => Task.CompletedTask)

@@ -36,7 +36,7 @@ public sealed class NodeLoopTests
     {
         NodeOptions options = Options();
         NodeId leader = new(2);
-        FakeTimeProvider clock = new();
+        WatchedClock clock = new();
         NodeStorage storage = NodeStorage.Open(
             new MemoryDisk(), new LogIdentity(options.ClusterId, options.Id), options.ToFirstSnapshot(), salt: 0);
         await using var loop = new NodeLoop(options, storage, seed: 1, clock, NullLogger.Instance);
@@ -49,13 +49,15 @@ public sealed class NodeLoopTests
         RunAfter(10 * options.ElectionTimeoutMax);
 
         loop.Status.Leader.ShouldBe(leader);
-        SpinWait.SpinUntil(() => RunAfter(options.HeartbeatInterval).Role == Role.PreCandidate, Deadline)
+        SpinWait.SpinUntil(() => RunAfter(options.HeartbeatInterval / 2).Role == Role.PreCandidate, Deadline)
             .ShouldBeTrue("real silence still counts");
 
         NodeStatus RunAfter(TimeSpan time)
         {
             clock.Advance(time);
             loop.Post(new PeerDied(new NodeId(3)));
+            // If the loop's own thread is running it, the clock would run ahead of it, and each step would be another stall.
+            SpinWait.SpinUntil(() => clock.WasRead, Deadline).ShouldBeTrue();
             return loop.Status;
         }
     }
@@ -85,5 +87,19 @@ public sealed class NodeLoopTests
         }
 
         public void ConnectTo(IReadOnlyList<PeerAddress> peers) => _dialled.TrySetResult(peers);
+    }
+
+    private sealed class WatchedClock : FakeTimeProvider
+    {
+        private long _lastRead;
+
+        public bool WasRead => Volatile.Read(ref _lastRead) == base.GetTimestamp();
+
+        public override long GetTimestamp()
+        {
+            long now = base.GetTimestamp();
+            Volatile.Write(ref _lastRead, now);
+            return now;
+        }
     }
 }

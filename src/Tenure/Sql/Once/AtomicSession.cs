@@ -24,9 +24,6 @@ internal sealed class AtomicSession(AtomicTransaction atomic)
     /// <summary>Whether the run's connection was open before, and may have run any statement.</summary>
     public bool WasUsedBefore { get; set; }
 
-    /// <summary>While it is set, each statement counts as a setting, because an interceptor is preparing the session.</summary>
-    public bool IsPreparing { get; set; }
-
     /// <summary>Throws unless the command has the result that it would have in a session of its connection.</summary>
     /// <param name="user">The command's connection.</param>
     /// <param name="command">It is about to run.</param>
@@ -35,12 +32,13 @@ internal sealed class AtomicSession(AtomicTransaction atomic)
     {
         if (user.Driver != atomic.Connection) Admit(user);
         _commands++;
+        ForgetUndone();
         string[] statements = command.CommandType == CommandType.Text ? StatementText.StatementsOf(code) : [$"CALL {code}"];
         NestedTransaction? transaction = atomic.Savepoints.Of(user.Driver);
         foreach (string statement in statements)
         {
             List<SessionChange> changes = [.. SessionChange.In(statement, command.CommandText, atomic.Provider.HasLocalSettings)];
-            bool isPreparation = changes is [] && (IsPreparing || _present.ContainsKey(statement));
+            bool isPreparation = changes is [] && (user.IsPreparing?.Invoke() == true || _present.ContainsKey(statement));
             if (isPreparation) changes.Add(new(SessionChangeKind.Setting, statement, IsLocal: false));
             if (!isPreparation && !SessionChange.OnlySets(statement)) ThrowIfAffected(user, command, statement, changes);
             // A local change in a command of its own would have no effect without Tenure, so it is meant for the run's transaction.
@@ -113,6 +111,17 @@ internal sealed class AtomicSession(AtomicTransaction atomic)
         return true;
     }
 
+    /// <summary>On PostgreSQL, a rollback restores the settings from before its transaction.</summary>
+    private void ForgetUndone()
+    {
+        while (_present.Count > 0 && _present.Values.FirstOrDefault(each => each.UndoneBy?.HasRolledBack == true) is { } undone)
+        {
+            if (undone.Earlier is null) _present.Remove(undone.Change.Name);
+            else _present[undone.Change.Name] = undone.Earlier;
+            if (undone.Earlier?.User == undone.User) _own.Add(undone.Earlier);
+        }
+    }
+
     private void ThrowIfAffected(WorkConnection user, DbCommand command, string statement, List<SessionChange> changes)
     {
         foreach (State present in _present.Values)
@@ -132,13 +141,14 @@ internal sealed class AtomicSession(AtomicTransaction atomic)
                 _ => true,
             };
             if (!concerns) continue;
-            string owner = present.Change.IsLocal ? "transaction" : "connection";
+            (string owner, string keep) = present.Change.IsLocal ? ("transaction", "") : ("connection", ", as OpenConnectionAsync does");
             string end = present.Change.Kind == SessionChangeKind.Creation ? "drop a temporary table or release a lock before that ends"
+                : present.Change.IsLocal ? "send it outside your transaction, where it holds for the whole run"
                 : "give each connection the same settings";
             throw atomic.Refuse(
                 $"run {StatementText.Quote(statement)} after {StatementText.Quote(present.Statement)}, which would affect only its own "
                 + $"{owner}, but lasts for the whole session",
-                fix: $"keep one {owner} open for all of these commands, or {end}. Or {atomic.AsPlainRun}");
+                fix: $"keep one {owner} open for all of these commands{keep}, or {end}. Or {atomic.AsPlainRun}");
         }
     }
 
@@ -159,7 +169,13 @@ internal sealed class AtomicSession(AtomicTransaction atomic)
         (long closes, long number) = (user.Closes, _commands);
         string? value = change.Kind != SessionChangeKind.Setting ? null
             : string.Join('\0', command.Parameters.Cast<DbParameter>().SelectMany(ValuesOf).Prepend(command.CommandText));
-        _own.Add(_present[change.Name] = new(change, statement, value, user.Driver, IsLive));
+        State? earlier = _present.GetValueOrDefault(change.Name);
+        bool isUndoable = atomic.Provider.HasLocalSettings && change.Kind is SessionChangeKind.Setting or SessionChangeKind.Reset;
+        // The rollback of another connection would undo it, like a write.
+        if (isUndoable && earlier?.Value != value) atomic.Savepoints.OnWrite(user.Driver);
+        State state = new(change, statement, value, user.Driver, IsLive);
+        if (isUndoable && transaction is not null) state = state with { UndoneBy = transaction, Earlier = earlier };
+        _own.Add(_present[change.Name] = state);
 
         // PostgreSQL undoes a change with its transaction.
         bool IsLive() => user.Closes == closes && !(atomic.Provider.HasLocalSettings && transaction?.HasRolledBack == true)
@@ -173,6 +189,11 @@ internal sealed class AtomicSession(AtomicTransaction atomic)
     /// <param name="IsLive">Whether the session of that connection would still have it.</param>
     private sealed record State(SessionChange Change, string Statement, string? Value, DbConnection User, Func<bool> IsLive)
     {
+        /// <summary>The transaction whose rollback restores <see cref="Earlier"/>.</summary>
+        public NestedTransaction? UndoneBy { get; init; }
+
+        public State? Earlier { get; init; }
+
         public bool Is(string name) => Change.Name.Equals(name, StringComparison.OrdinalIgnoreCase);
     }
 }

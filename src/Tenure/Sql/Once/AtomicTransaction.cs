@@ -46,6 +46,9 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     public DbTransaction Transaction { get; private set; } = null!;
 
+    /// <summary>Whether a failed statement aborts the whole transaction, as on PostgreSQL.</summary>
+    public bool ErrorsAbort => Row.Table.RequireTransaction is null;
+
     public RunContext Run => scope.Context;
 
     public Savepoints Savepoints => field ??= new(this);
@@ -160,8 +163,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         if (writes && Row.Table.Storage.FindWithoutRollback(Row, code) is var (table, engine))
             throw Refuse($"write to {table}, whose engine is {engine} instead of InnoDB, and cannot roll back");
         // On PostgreSQL, a transaction that has aborted itself would fail in the same way without Tenure, until its rollback.
-        bool errorsAbort = Row.Table.RequireTransaction is null;
-        bool isOwnError = errorsAbort && user == _lastUser && user == Savepoints.InnermostOwner;
+        bool isOwnError = ErrorsAbort && user == _lastUser && user == Savepoints.InnermostOwner;
         await TakeTurnAsync(command, checksFirst: !isOwnError);
         Session.Enter(caller, command, code);
         if (user != _lastUser && TransactionStatements.ReportsOnLastCommand(code))
@@ -179,9 +181,9 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         if (isProcedure || RunContext.Current != scope.Context) _mayBeAborted = true;
         if (!writes) return;
         Savepoints.OnWrite(user);
-        Outside.OnJoinedWrite(code);
+        Outside.OnJoinedWrite(code, isProcedure);
         // An outbox holds a transaction, and catches the errors of its handlers. Other writes are spared the round trips.
-        if (!errorsAbort || !Savepoints.AreOnlyOfOthers(user)) return;
+        if (!ErrorsAbort || !Savepoints.AreOnlyOfOthers(user)) return;
         await SaveAsync(CommandSavepoint);
         _hasCommandSavepoint = true;
     }
@@ -284,7 +286,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
             ThrowIfRefused();
             // A tick that commits without its changes would never run again. A lost connection must not end the attempts.
             if (Connection.State is not (ConnectionState.Closed or ConnectionState.Broken) && run.FindUnsaved?.Invoke() is { } context)
-                throw Refuse($"leave changes unsaved in a {context}", fix: SaveOrDiscard);
+                throw Refuse($"leave changes unsaved in its {context}", fix: SaveOrDiscard);
             // Without Tenure, the end of its connection would roll back a transaction that the run has left open.
             scope.Context.HasCutTransaction = Savepoints.InnermostOwner is not null;
             await Savepoints.RollBackAllAsync();

@@ -15,6 +15,9 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
 
     private const string Fix = $"{Join} If the write may repeat, run it inside Leadership.Suppress().";
 
+    /// <summary>What a procedure writes.</summary>
+    private const string AnyTable = "*";
+
     private readonly Lock _gate = new();
     private readonly List<(Activity Command, int Written)> _unread = [];
     private readonly HashSet<string> _calls = new(StringComparer.OrdinalIgnoreCase);
@@ -35,10 +38,11 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
     public bool HasWritten { get; private set; }
 
     /// <summary>Call it for each write in the run's transaction.</summary>
-    public void OnJoinedWrite(string code)
+    public void OnJoinedWrite(string code, bool isProcedure)
     {
         lock (_gate)
         {
+            if (isProcedure) _written.TryAdd(AnyTable, _written.Count);
             foreach (string table in StatementText.TargetsOf(code)) _written.TryAdd(table, _written.Count);
         }
     }
@@ -119,10 +123,12 @@ internal sealed class OutsideCommands(AtomicTransaction atomic)
     private InvalidOperationException? FindRefusalOfRead(string code, int written = int.MaxValue)
     {
         string? table;
-        lock (_gate) table = StatementText.SourcesOf(code).FirstOrDefault(each => _written.GetValueOrDefault(each, written) < written);
+        lock (_gate) table = StatementText.SourcesOf(code).FirstOrDefault(each => WasWritten(each) || WasWritten(AnyTable));
         return table is null ? null : atomic.Refuse(
             $"run {StatementText.Quote(code)} on a connection that is not in its transaction, and so misses its writes to {table}",
             fix: $"{Join} If the query needs none of these writes, run it inside Leadership.Suppress().");
+
+        bool WasWritten(string name) => _written.GetValueOrDefault(name, written) < written;
     }
 
     private void Read(Activity command, int written)

@@ -24,8 +24,7 @@ internal class OutsideKeys : DispatchProxy
 
     public static object Over(Type service, object own)
     {
-        // Applications cast the manager to this interface to delete keys.
-        OutsideKeys proxy = (OutsideKeys)Create(own.GetType().GetInterface("IDeletableKeyManager") ?? service, typeof(OutsideKeys));
+        OutsideKeys proxy = (OutsideKeys)Create(service, typeof(OutsideKeys));
         proxy._own = own;
         return proxy;
     }

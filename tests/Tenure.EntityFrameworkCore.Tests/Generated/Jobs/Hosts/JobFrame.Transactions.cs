@@ -39,14 +39,14 @@ internal sealed partial class JobFrame
         _ => BeginOnDriverAsync(attempt.Token),
     };
 
-    /// <summary>Tenure saves the contexts of the job's scope.</summary>
     private async Task<bool> RunAtomicAsync()
     {
         bool isCalled = false;
-        await attempt!.RunAtomicAsync!(() =>
+        await attempt!.RunAtomicAsync!(async () =>
         {
             isCalled = true;
-            return RunAsync(Phase.Inside);
+            await RunAsync(Phase.Inside);
+            await SaveAsync();
         });
         return isCalled;
     }
