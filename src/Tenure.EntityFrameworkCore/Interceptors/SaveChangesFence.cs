@@ -18,7 +18,8 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
             if (connection.Atomic is { } atomic && WolverineOutbox.HasMessages(atomic.Run)) throw atomic.RefuseOutbox();
             // With a savepoint of its own, a failed save does not abort the run's transaction.
             UseTransaction(context);
-            if (connection.Atomic?.ErrorsAbort == true) context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
+            if (connection.Atomic is { ErrorsAbort: true, Provider.Server: not null })
+                context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
             return result;
         }
 

@@ -46,7 +46,7 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
 
     public DbTransaction Transaction { get; private set; } = null!;
 
-    /// <summary>Whether a failed statement aborts the whole transaction, as on PostgreSQL.</summary>
+    /// <summary>Whether a failed statement may abort the whole transaction. On PostgreSQL, each does.</summary>
     public bool ErrorsAbort => Row.Table.RequireTransaction is null;
 
     public RunContext Run => scope.Context;

@@ -59,8 +59,12 @@ internal sealed class RunFlow : IDisposable
     public static RunFlow Exempt() => new(Current?.Run, Current) { Exempts = true };
 
     /// <summary>Leaves the run, and also keeps its scope and its objects from entering it.</summary>
-    public static RunFlow Suppress(bool isOfFramework = false) =>
-        new(run: null, Current) { Exempts = true, Suppression = new(Current?.Run ?? Current?.Suppression?.Run, isOfFramework) };
+    public static RunFlow Suppress(bool isOfFramework = false)
+    {
+        // The constructor replaces the current flow.
+        Suppression suppression = new(Current?.Run ?? Current?.Suppression?.Run, isOfFramework);
+        return new(run: null, Current) { Exempts = true, Suppression = suppression };
+    }
 
     /// <summary>Returns null outside a run, so that requests pay nothing.</summary>
     public static RunFlow? SuppressForFramework() => Current?.Run is null ? null : Suppress(isOfFramework: true);
