@@ -23,6 +23,8 @@ internal sealed partial class JobFrame(JobApplication job, int trialNumber, ISer
     /// <summary>Null in an atomic job, whose contexts and connections join by themselves.</summary>
     public DbTransaction? Transaction { get; private set; }
 
+    public bool JoinsByItself => job.IsAtomic && Transaction is null;
+
     public DatabaseFacade Database => Sales.Database;
 
     public DbConnection Connection => Database.GetDbConnection();
@@ -59,7 +61,23 @@ internal sealed partial class JobFrame(JobApplication job, int trialNumber, ISer
         await RunAsync(Phase.After);
     }
 
-    public Task ExecuteOnDriverAsync(string sql) => Connection.ExecuteAsync(sql, transaction: Transaction);
+    /// <summary>Only EF Core's own opening calls the interceptor that prepares the session.</summary>
+    public Task ExecuteOnDriverAsync(string sql) =>
+        job.Has(Habits.Interceptors) ? WhileOpenAsync(() => ExecuteAsync(sql)) : ExecuteAsync(sql);
+
+    /// <summary>In an atomic job, no transaction of the program keeps the connection open.</summary>
+    public async Task WhileOpenAsync(Func<Task> use)
+    {
+        if (JoinsByItself) await Database.OpenConnectionAsync(Token);
+        try
+        {
+            await use();
+        }
+        finally
+        {
+            if (JoinsByItself) await Database.CloseConnectionAsync();
+        }
+    }
 
     public async Task InScopeAsync<TContext>(Func<TContext, Task> handle)
         where TContext : DbContext
@@ -97,6 +115,8 @@ internal sealed partial class JobFrame(JobApplication job, int trialNumber, ISer
         if (_joined is not null || job.IsAtomic) await JoinedAccounting().SaveChangesAsync(Token);
         await Sales.SaveChangesAsync(Token);
     }
+
+    private Task<int> ExecuteAsync(string sql) => Connection.ExecuteAsync(sql, transaction: Transaction);
 
     private async Task RunInsideAsync()
     {

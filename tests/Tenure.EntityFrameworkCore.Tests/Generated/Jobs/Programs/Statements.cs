@@ -57,19 +57,26 @@ internal static class Statements
             frame.Database.SqlQueryRaw<int>(Insert + " RETURNING amount").ToListAsync(frame.Token)),
         new("roll back to a savepoint", async frame =>
         {
+            if (frame.JoinsByItself)
+            {
+                await using (await frame.Database.BeginTransactionAsync(frame.Token))
+                    await frame.Database.ExecuteSqlRawAsync(Update, frame.Token);
+                return;
+            }
+
             await frame.Database.ExecuteSqlRawAsync("SAVEPOINT own", frame.Token);
             await frame.Database.ExecuteSqlRawAsync(Update, frame.Token);
             await frame.Database.ExecuteSqlRawAsync("ROLLBACK TO SAVEPOINT own", frame.Token);
         }),
         new("Dapper", frame => frame.ExecuteOnDriverAsync(Update)),
         new("Dapper on the guarded table", frame => frame.ExecuteOnDriverAsync(frame.InsertShipment)),
-        new("ADO.NET", async frame =>
+        new("ADO.NET", frame => frame.WhileOpenAsync(async () =>
         {
             await using DbCommand command = frame.Connection.CreateCommand();
             command.CommandText = Insert;
             command.Transaction = frame.Transaction;
             await command.ExecuteNonQueryAsync(frame.Token);
-        }),
+        })),
     ];
 
     /// <summary>These join the transaction with a second context.</summary>
