@@ -32,6 +32,8 @@ internal sealed class Auditor : SaveChangesInterceptor, IDbCommandInterceptor
 /// <summary>An atomic job's contexts share one session, so all of them need it or none.</summary>
 internal sealed class SessionSetup : DbConnectionInterceptor
 {
+    public override void ConnectionOpened(DbConnection connection, ConnectionEndEventData eventData) => connection.Execute("SELECT 1");
+
     public override Task ConnectionOpenedAsync(
         DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default) =>
         connection.ExecuteAsync("SELECT 1");
