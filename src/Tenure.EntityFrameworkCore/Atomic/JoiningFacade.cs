@@ -11,7 +11,7 @@ namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
 /// Lets a context join an atomic run in <c>GetDbConnection</c>. EF Core has no event there if the connection exists already, as that
-/// of a pooled context does.
+/// of a pooled context does. Nor has it one for <c>EnsureDeleted</c>.
 /// </summary>
 internal sealed record JoiningFacade : RelationalDatabaseFacadeDependencies, IRelationalDatabaseFacadeDependencies
 {
@@ -24,13 +24,17 @@ internal sealed record JoiningFacade : RelationalDatabaseFacadeDependencies, IRe
     {
         get
         {
-            RunOrigin origin = ContextState.Find(_context)?.Origin ?? default;
-            bool mayJoin = AtomicTransaction.Of(origin.FindUnsuppressed()?.Effect) is { IsOpen: true }
-                && EntityFrameworkInternals.FindConnection(RelationalConnection) is not null;
+            bool mayJoin = IsInAtomicRun && EntityFrameworkInternals.FindConnection(RelationalConnection) is not null;
             if (mayJoin && Participant.Of(_context) is null) Participant.Join(ContextFences.Of(_context), _context);
             return RelationalConnection;
         }
     }
+
+    IDatabaseCreator IDatabaseFacadeDependencies.DatabaseCreator =>
+        IsInAtomicRun ? new AtomicDatabaseCreator(DatabaseCreator, _context) : DatabaseCreator;
+
+    private bool IsInAtomicRun =>
+        AtomicTransaction.Of((ContextState.Find(_context)?.Origin ?? default).FindUnsuppressed()?.Effect) is { IsOpen: true };
 
     public static void AddTo(IServiceCollection services)
     {

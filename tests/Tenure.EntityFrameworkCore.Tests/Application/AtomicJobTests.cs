@@ -299,6 +299,25 @@ public abstract partial class AtomicJobTests(Database database)
         }
     }
 
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_deletion_of_its_database_is_refused(bool blocks)
+    {
+        await using AtomicHost host = new(database);
+
+        InvalidOperationException refusal = await Should.ThrowAsync<InvalidOperationException>(host.RunAsync(async job =>
+        {
+            (await job.Shop.Database.CanConnectAsync()).ShouldBeTrue();
+            if (blocks) job.Shop.Database.EnsureDeleted();
+            else await job.PublishAsync(handler => handler.Shop.Database.EnsureDeletedAsync());
+            await job.Shop.AddOrderAsync("lost with the file");
+        }));
+
+        refusal.Message.ShouldMatch("cannot call EnsureDeleted.*ExecuteDelete");
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
     /// <summary>The job writes, does something whose error it catches, and writes again.</summary>
     internal async Task AssertRefusedAsync(AtomicHost host, string reason, Func<Code, Task> action)
     {

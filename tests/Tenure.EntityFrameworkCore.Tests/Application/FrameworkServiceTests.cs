@@ -106,6 +106,51 @@ public sealed class FrameworkServiceTests(PostgresDatabase database, SqliteDatab
     }
 
     [SkippableFact]
+    public async Task The_factory_of_a_cache_stays_suppressed()
+    {
+        using CancellationTokenSource cancellation = new();
+        await using AtomicHost host = new(database) { IsAtomic = false, AddLater = services => services.AddHybridCache() };
+        await host.StartAsync(async job =>
+        {
+            Shop injected = job.Shop;
+            using IDisposable outside = Leadership.Suppress();
+            await job.Services.GetRequiredService<HybridCache>().GetOrCreateAsync("audit", async _ =>
+            {
+                await injected.AddOrderAsync("audit");
+                return 1;
+            }, cancellationToken: cancellation.Token);
+        });
+        host.Tester.IsFormerLeader = true;
+
+        await Record.ExceptionAsync(() => host.Tester.RunJobAsync(host.Name));
+
+        (await database.ReadAsync()).ShouldBe(["seed", "audit"]);
+    }
+
+    /// <summary>A scoped cache gets the job's own context, and would save the job's changes with its entry.</summary>
+    [SkippableFact]
+    public async Task A_cache_that_saves_the_context_of_a_former_leader_is_fenced()
+    {
+        await using AtomicHost host = new(database)
+        {
+            IsAtomic = false,
+            AddLater = services => services.AddScoped<IDistributedCache>(scope => new Store(scope, database, "scope's context")),
+        };
+        Exception? refusal = null;
+        await host.StartAsync(async job =>
+        {
+            job.Shop.Add(new Order { Text = "stale" });
+            refusal = await Record.ExceptionAsync(() => UseAsync(job.Services, "cache"));
+        });
+        host.Tester.IsFormerLeader = true;
+
+        await Record.ExceptionAsync(() => host.Tester.RunJobAsync(host.Name));
+
+        refusal.ShouldBeOfType<FenceRefusedException>();
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
     public async Task On_SQLite_the_first_key_does_not_wait_for_the_seed_that_needs_it()
     {
         await sqlite.ResetAsync();
@@ -200,9 +245,9 @@ public sealed class FrameworkServiceTests(PostgresDatabase database, SqliteDatab
         {
             Scope = Leadership.Current?.Token.Scope;
             using IServiceScope scope = host.CreateScope();
-            if (way == "context")
+            if (way is "context" or "scope's context")
             {
-                Shop shop = scope.ServiceProvider.GetRequiredService<Shop>();
+                Shop shop = (way == "context" ? scope.ServiceProvider : host).GetRequiredService<Shop>();
                 shop.Add(new Order { Text = "stored" });
                 shop.SaveChanges();
                 return;

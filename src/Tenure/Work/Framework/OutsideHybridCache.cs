@@ -3,8 +3,8 @@ using Microsoft.Extensions.Caching.Hybrid;
 namespace Tenure;
 
 /// <summary>
-/// The host's hybrid cache, which reads and writes outside the caller's run. A factory is the application's code, and stays in that run,
-/// although the cache may call it without the caller's execution context.
+/// The host's hybrid cache, which reads and writes outside the caller's run. A factory is the application's code, and stays in that run
+/// or in <see cref="Leadership.Suppress"/>, although the cache may call it without the caller's execution context.
 /// </summary>
 internal sealed class OutsideHybridCache(HybridCache own) : HybridCache
 {
@@ -12,7 +12,7 @@ internal sealed class OutsideHybridCache(HybridCache own) : HybridCache
         string key, TState state, Func<TState, CancellationToken, ValueTask<T>> factory,
         HybridCacheEntryOptions? options = null, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
     {
-        factory = InRun(factory);
+        factory = AsCaller(factory);
         using (RunFlow.SuppressForFramework()) return own.GetOrCreateAsync(key, state, factory, options, tags, cancellationToken);
     }
 
@@ -20,7 +20,7 @@ internal sealed class OutsideHybridCache(HybridCache own) : HybridCache
         ReadOnlySpan<char> key, TState state, Func<TState, CancellationToken, ValueTask<T>> factory,
         HybridCacheEntryOptions? options = null, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
     {
-        factory = InRun(factory);
+        factory = AsCaller(factory);
         using (RunFlow.SuppressForFramework()) return own.GetOrCreateAsync(key, state, factory, options, tags, cancellationToken);
     }
 
@@ -28,7 +28,7 @@ internal sealed class OutsideHybridCache(HybridCache own) : HybridCache
         string key, TState state, Func<TState, HybridCacheEntryContext, CancellationToken, ValueTask<T>> factory,
         HybridCacheEntryOptions? options = null, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
     {
-        factory = InRun(factory);
+        factory = AsCaller(factory);
         using (RunFlow.SuppressForFramework()) return own.GetOrCreateAsync(key, state, factory, options, tags, cancellationToken);
     }
 
@@ -36,7 +36,7 @@ internal sealed class OutsideHybridCache(HybridCache own) : HybridCache
         ReadOnlySpan<char> key, TState state, Func<TState, HybridCacheEntryContext, CancellationToken, ValueTask<T>> factory,
         HybridCacheEntryOptions? options = null, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
     {
-        factory = InRun(factory);
+        factory = AsCaller(factory);
         using (RunFlow.SuppressForFramework()) return own.GetOrCreateAsync(key, state, factory, options, tags, cancellationToken);
     }
 
@@ -67,25 +67,25 @@ internal sealed class OutsideHybridCache(HybridCache own) : HybridCache
         using (RunFlow.SuppressForFramework()) return own.RemoveByTagAsync(tags, cancellationToken);
     }
 
-    private static Func<TState, CancellationToken, T> InRun<TState, T>(Func<TState, CancellationToken, T> factory)
+    private static Func<TState, CancellationToken, T> AsCaller<TState, T>(Func<TState, CancellationToken, T> factory)
     {
-        return RunContext.Current is { } current ? Bind(factory, current) : factory;
+        return RunFlow.Current is { } current ? Bind(factory, current) : factory;
 
-        static Func<TState, CancellationToken, T> Bind(Func<TState, CancellationToken, T> factory, RunContext run) => (state, token) =>
+        static Func<TState, CancellationToken, T> Bind(Func<TState, CancellationToken, T> factory, RunFlow caller) => (state, token) =>
         {
-            using (RunFlow.Enter(run)) return factory(state, token);
+            using (caller.Resume()) return factory(state, token);
         };
     }
 
-    private static Func<TState, HybridCacheEntryContext, CancellationToken, T> InRun<TState, T>(
+    private static Func<TState, HybridCacheEntryContext, CancellationToken, T> AsCaller<TState, T>(
         Func<TState, HybridCacheEntryContext, CancellationToken, T> factory)
     {
-        return RunContext.Current is { } current ? Bind(factory, current) : factory;
+        return RunFlow.Current is { } current ? Bind(factory, current) : factory;
 
         static Func<TState, HybridCacheEntryContext, CancellationToken, T> Bind(
-            Func<TState, HybridCacheEntryContext, CancellationToken, T> factory, RunContext run) => (state, entry, token) =>
+            Func<TState, HybridCacheEntryContext, CancellationToken, T> factory, RunFlow caller) => (state, entry, token) =>
         {
-            using (RunFlow.Enter(run)) return factory(state, entry, token);
+            using (caller.Resume()) return factory(state, entry, token);
         };
     }
 }

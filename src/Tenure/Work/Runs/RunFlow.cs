@@ -69,6 +69,9 @@ internal sealed class RunFlow : IDisposable
     /// <summary>Returns null outside a run, so that requests pay nothing.</summary>
     public static RunFlow? SuppressForFramework() => Current?.Run is null ? null : Suppress(isOfFramework: true);
 
+    /// <summary>Continues this flow in a callback that lacks its execution context, or that has left it for the framework.</summary>
+    public RunFlow Resume() => new(Run, Current) { Exempts = Exempts, Suppression = Suppression };
+
     /// <summary>A loop that was started meanwhile keeps this value, but creates nothing for the scope any more.</summary>
     public void Dispose()
     {
