@@ -324,6 +324,20 @@ public sealed partial class PostgresAtomicJobTests(PostgresDatabase database) : 
         });
     }
 
+    [SkippableFact]
+    public async Task A_refusal_after_a_lost_connection_does_not_end_the_attempts()
+    {
+        await using AtomicHost host = new(Database);
+
+        await AssertRefusedAsync(host, "cannot run COMMIT", async job =>
+        {
+            await Record.ExceptionAsync(() => job.Connection.ExecuteAsync("SELECT pg_terminate_backend(pg_backend_pid())"));
+            await job.Connection.ExecuteAsync("COMMIT");
+        });
+
+        host.Tester.WouldRetry.ShouldBeTrue();
+    }
+
     /// <summary>Closing is a stand-in for the keepalive of an earlier Npgsql, which shows no error to the job.</summary>
     [SkippableFact]
     public async Task Dapper_does_not_reopen_a_connection_that_the_driver_has_closed()

@@ -74,6 +74,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
     /// <summary>The advice for code that cannot be atomic.</summary>
     public string AsPlainRun => $"if it is safe to repeat, register it with {(HasTick ? "AddJob" : "RunAtStartup")}.";
 
+    private bool IsLost => Connection.State is ConnectionState.Closed or ConnectionState.Broken;
+
     /// <summary>The advice for code that needs a transaction of its own.</summary>
     private string Instead => HasTick
         ? "register it with AddJob, and call ClaimOnceAsync in a transaction of its own."
@@ -245,7 +247,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         lock (_gate)
         {
             if (_refusal is not null) return new(_refusal.Message, _refusal.InnerException);
-            _isRefusalFinal = isFinal;
+            // Code that has caught the loss of its connection may do what its next attempt would not.
+            _isRefusalFinal = isFinal && !IsLost;
             return _refusal = new($"{Subject} cannot {action}: {fix}", cause);
         }
     }
@@ -284,8 +287,8 @@ internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection
         {
             await CallAsync(work);
             ThrowIfRefused();
-            // A tick that commits without its changes would never run again. A lost connection must not end the attempts.
-            if (Connection.State is not (ConnectionState.Closed or ConnectionState.Broken) && run.FindUnsaved?.Invoke() is { } context)
+            // A tick that commits without its changes would never run again. After a lost connection, the commit says more.
+            if (!IsLost && run.FindUnsaved?.Invoke() is { } context)
                 throw Refuse($"leave changes unsaved in its {context}", fix: SaveOrDiscard);
             // Without Tenure, the end of its connection would roll back a transaction that the run has left open.
             scope.Context.HasCutTransaction = Savepoints.InnermostOwner is not null;

@@ -35,7 +35,7 @@ internal sealed class Attempt(JobHost host, Tick tick, FencingToken token, Cance
     /// <summary>The database at each moment after which this attempt must not commit its transaction.</summary>
     public List<(string Check, Snapshot Snapshot)> Cutoffs { get; } = [];
 
-    /// <summary>The database when the successor led, or when this host had noticed its deposition.</summary>
+    /// <summary>The database when the successor led. Until then, a deposed leader may finish its writes beside the tick.</summary>
     public Snapshot? AtLoss { get; private set; }
 
     public Snapshot? AtEnd { get; private set; }
@@ -104,9 +104,7 @@ internal sealed class Attempt(JobHost host, Tick tick, FencingToken token, Cance
         if (!Trial.IsInFirstTick) cause = Cancellation.Timeout;
         host.IsRetired |= cause != Cancellation.Timeout;
         await host.CancelAsync(cause, this);
-        Snapshot snapshot = await Trial.Tables.ReadAsync();
-        Cutoffs.Add(("cancelled-commit", snapshot));
-        if (cause == Cancellation.Deposition) AtLoss ??= snapshot;
+        Cutoffs.Add(("cancelled-commit", await Trial.Tables.ReadAsync()));
     }
 
     public async Task WriteAsideAsync(SideWrite write, SideWrite.Way way, Func<int, Task> send)
