@@ -34,10 +34,9 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
         // The context's interceptors may choose the database, and the schema of the fence.
         bool wasClosed = await OpenAsync(owner, holder, lost);
         DbConnection connection = (holder.DbConnection as WorkConnection)?.Driver ?? holder.DbConnection;
-        AtomicTransaction atomic;
         try
         {
-            atomic = new(scope, connection, tick);
+            AtomicTransaction atomic = new(scope, connection, tick);
             await atomic.RunAsync(LendAndRunAsync, wasOpen: !wasClosed, step is null ? null : step.RunAsync, lost);
         }
         finally
@@ -54,9 +53,8 @@ internal sealed class AtomicRun(DbContext owner) : ExecutionStrategy(owner, maxR
             // A filter may have used contexts before.
             foreach (DbContext context in NearbyContexts.Of(run).All.Append(owner).Where(EntityFrameworkInternals.MayHaveConnection))
                 JoinUnlessDisposed(context);
-            // SQLite's settings cannot change in a transaction, so there the interceptors do not run again.
-            if (wasClosed && (all.Setup is "" || atomic.Provider.HasUsers)) await holder.CloseAsync();
-            if (wasClosed && all.Setup is not "" && atomic.Provider.HasUsers) await RepeatSetupAsync(holder, lost);
+            if (wasClosed) await holder.CloseAsync();
+            if (wasClosed && all.Setup is not "") await RepeatSetupAsync(holder, lost);
             AtomicRun strategy = new(owner);
             try
             {

@@ -10,8 +10,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
-/// Lets a context join an atomic run in <c>GetDbConnection</c> and <c>BeginTransaction</c>. EF Core has no event there if the connection
-/// exists already, as that of a pooled context does. Nor has it one for <c>EnsureDeleted</c>.
+/// Lets a context join an atomic run in <c>GetDbConnection</c>. EF Core has no event there if the connection exists already, as that
+/// of a pooled context does. Nor has it one for <c>EnsureDeleted</c>.
 /// </summary>
 internal sealed record JoiningFacade : RelationalDatabaseFacadeDependencies, IRelationalDatabaseFacadeDependencies
 {
@@ -20,10 +20,15 @@ internal sealed record JoiningFacade : RelationalDatabaseFacadeDependencies, IRe
     public JoiningFacade(RelationalDatabaseFacadeDependencies usual, ICurrentDbContext current)
         : base(usual) => _context = current.Context;
 
-    IRelationalConnection IRelationalDatabaseFacadeDependencies.RelationalConnection => AfterJoining(RelationalConnection);
-
-    /// <remarks>The opening of a transaction's connection has an event, but too late to keep SQLite's interceptors from running.</remarks>
-    IDbContextTransactionManager IDatabaseFacadeDependencies.TransactionManager => AfterJoining(TransactionManager);
+    IRelationalConnection IRelationalDatabaseFacadeDependencies.RelationalConnection
+    {
+        get
+        {
+            bool mayJoin = IsInAtomicRun && EntityFrameworkInternals.FindConnection(RelationalConnection) is not null;
+            if (mayJoin && Participant.Of(_context) is null) Participant.Join(ContextFences.Of(_context), _context);
+            return RelationalConnection;
+        }
+    }
 
     IDatabaseCreator IDatabaseFacadeDependencies.DatabaseCreator =>
         IsInAtomicRun ? new AtomicDatabaseCreator(DatabaseCreator, _context) : DatabaseCreator;
@@ -35,12 +40,5 @@ internal sealed record JoiningFacade : RelationalDatabaseFacadeDependencies, IRe
     {
         EntityFrameworkInternals.Replace<RelationalDatabaseFacadeDependencies, JoiningFacade>(services);
         services.AddScoped<RelationalDatabaseFacadeDependencies>();
-    }
-
-    private T AfterJoining<T>(T service)
-    {
-        bool mayJoin = IsInAtomicRun && EntityFrameworkInternals.FindConnection(RelationalConnection) is not null;
-        if (mayJoin && Participant.Of(_context) is null) Participant.Join(ContextFences.Of(_context), _context);
-        return service;
     }
 }

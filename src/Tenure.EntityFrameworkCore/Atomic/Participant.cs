@@ -27,6 +27,9 @@ internal sealed class Participant(IRelationalConnection holder, ContextState sta
 {
     public WorkConnection Connection => connection;
 
+    /// <summary>SQLite's settings cannot change in a transaction, and the run's own context has made the same before it.</summary>
+    public bool SkipsSetup => all.Setup != "" && connection.Atomic is { Provider.HasUsers: false };
+
     public static Participant? Of(DbContext? context) => ContextState.Find(context)?.Participant;
 
     /// <summary>Returns null outside an atomic run, and there removes a wrapper, or the context would be fenced twice.</summary>
@@ -53,8 +56,6 @@ internal sealed class Participant(IRelationalConnection holder, ContextState sta
         string setup = ConnectionFence.SessionSetupOf(context!);
         if (setup != "" && setup != all.Setup && wrapper.Atomic is not null)
             throw atomic.Refuse($"use a {context!.GetType().DisplayName()} whose session {setup} prepares, unlike that of its own context");
-        // SQLite's settings cannot change in a transaction, and the run's own context has made the same.
-        if (setup != "" && !atomic.Provider.HasUsers && wrapper.Atomic is not null) wrapper.AppearsOpen = true;
         Participant participant = leader.State.Participant = new(holder, leader.State, all, wrapper);
         context!.GetInfrastructure().GetRequiredService<ContextCleanup>().State = leader.State;
         all.Present[participant] = true;

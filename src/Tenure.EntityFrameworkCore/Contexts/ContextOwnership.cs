@@ -37,6 +37,7 @@ internal static class ContextOwnership
         AtomicRun.LeaveIfEnded();
         RunContext? run = RunContext.Current;
         if (run is null && context is not HookSelfTest.Probe) return null;
+        if (lease.Lease > 1) EntityFrameworkInternals.ForgetOpenings(context);
         RetryCheck.OnCreated(context, lease, run?.Effect);
         return ContextState.Create(context, lease, RunOrigin.Here);
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Data;
 using System.Data.Common;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -96,6 +97,16 @@ internal static class EntityFrameworkInternals
     public static bool OwnsConnection(IRelationalConnection of) => (bool)Owned!.GetValue(of)!;
 
     public static int CountOpenings(IRelationalConnection of) => (int)Openings!.GetValue(of)!;
+
+    /// <summary>
+    /// A pool closes a context's connection, but keeps the count of its last user's openings. EF Core would never close it again.
+    /// </summary>
+    public static void ForgetOpenings(DbContext rented)
+    {
+        IServiceProvider? services = (Services!.GetValue(rented) as IDbContextServices)?.InternalServiceProvider;
+        if (services?.GetService<IRelationalConnection>() is { } holder && FindConnection(holder)?.State == ConnectionState.Closed)
+            Openings!.SetValue(holder, 0);
+    }
 
     /// <summary>Call it in the context's constructor.</summary>
     public static void ReplaceOptions(DbContext of, DbContextOptions options) => Options!.SetValue(of, options);

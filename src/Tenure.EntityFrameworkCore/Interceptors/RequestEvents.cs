@@ -8,7 +8,7 @@ using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-// The loggers are internal to EF Core. If another library replaces them, requests only become slower.
+// The loggers are internal to EF Core. If another library replaces them, requests become slower, and atomic runs refuse more.
 #pragma warning disable EF1001
 
 namespace Tenure.EntityFrameworkCore;
@@ -96,5 +96,17 @@ internal sealed class RequestEvents(ICurrentDbContext current, IDbContextOptions
 
         public override DbConnection ConnectionCreated(IRelationalConnection connection, DateTimeOffset startTime, TimeSpan duration) =>
             events.Always(() => base.ConnectionCreated(connection, startTime, duration));
+
+        /// <summary>No interceptor can keep this event from the others: see <see cref="Participant.SkipsSetup"/>.</summary>
+        public override void ConnectionOpened(IRelationalConnection connection, DateTimeOffset startTime, TimeSpan duration)
+        {
+            if (Participant.Of(connection.Context)?.SkipsSetup != true) base.ConnectionOpened(connection, startTime, duration);
+        }
+
+        public override Task ConnectionOpenedAsync(
+            IRelationalConnection connection, DateTimeOffset startTime, TimeSpan duration, CancellationToken cancellationToken = default) =>
+            Participant.Of(connection.Context)?.SkipsSetup == true
+                ? Task.CompletedTask
+                : base.ConnectionOpenedAsync(connection, startTime, duration, cancellationToken);
     }
 }

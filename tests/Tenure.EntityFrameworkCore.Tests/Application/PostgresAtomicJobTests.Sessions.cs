@@ -200,6 +200,27 @@ public sealed partial class PostgresAtomicJobTests
         (await Database.ReadAsync()).ShouldBe(["seed", "job", "2"]);
     }
 
+    [SkippableFact]
+    public async Task A_pooled_context_that_a_request_has_left_open_shares_its_session_as_a_new_one_does()
+    {
+        await using AtomicHost host = new(Database)
+        {
+            Register = services => services.AddDbContextPool<Shop>(
+                options => Database.Configure(options.AddInterceptors(new SessionTenant())), poolSize: 1),
+        };
+        await host.StartAsync(async job =>
+        {
+            await job.PublishAsync(handler => handler.Shop.AddOrderAsync("handler"));
+            await job.Shop.AddOrderAsync("job");
+        });
+        await using (AsyncServiceScope request = host.Services.CreateAsyncScope())
+            await request.ServiceProvider.GetRequiredService<Shop>().Database.OpenConnectionAsync();
+
+        await host.Tester.RunJobAsync(host.Name);
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "handler", "job"]);
+    }
+
     private async Task WriteWithAsync(AtomicHost.Code job, string setting)
     {
         await using Shop outside = Database.Open();

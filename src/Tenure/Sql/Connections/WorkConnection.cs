@@ -63,7 +63,7 @@ internal partial class WorkConnection : DbConnection
     }
 
     /// <summary>What the application sees in an atomic run. So EF Core still lets its interceptors prepare each session.</summary>
-    public bool AppearsOpen { get; set; }
+    public bool AppearsOpen { get; private set; }
 
     /// <summary>While it returns true, each statement counts as a setting, because an interceptor is preparing the session.</summary>
     public Func<bool>? IsPreparing { get; set; }
