@@ -8,8 +8,13 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>Makes each context of an atomic run a <see cref="Participant"/>, whichever of these events is its first.</summary>
 internal sealed class AtomicInterceptor(ContextFences fences) : DbCommandInterceptor, IDbConnectionInterceptor, IDbTransactionInterceptor
 {
-    public DbConnection ConnectionCreated(ConnectionCreatedEventData eventData, DbConnection result) =>
-        Participant.Join(fences, eventData.Context, result)?.Connection ?? (result as WorkConnection)?.Driver ?? result;
+    public DbConnection ConnectionCreated(ConnectionCreatedEventData eventData, DbConnection result)
+    {
+        // A provider may test with a second connection whether the database exists. Its end must not close the context's own.
+        bool isOwn = eventData.ConnectionId == eventData.Context?.GetService<IRelationalConnection>().ConnectionId;
+        return (isOwn ? Participant.Join(fences, eventData.Context, result)?.Connection : null)
+            ?? (result as WorkConnection)?.Driver ?? result;
+    }
 
     public InterceptionResult ConnectionOpening(DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
     {

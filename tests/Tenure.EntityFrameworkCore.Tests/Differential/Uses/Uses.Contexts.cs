@@ -60,6 +60,24 @@ internal static partial class Uses
         }),
         Of("context can connect", async c => (await c.Database.CanConnectAsync(), await c.Db.NoteAsync("a"))),
         Of("context finds its database created", c => c.Database.EnsureCreatedAsync()),
+        Of("context can connect in a handler", c =>
+            c.HandleAsync(async handler => (await handler.Database.CanConnectAsync(), await handler.Db.NoteAsync("a")))),
+        Of("context finds its database created in a handler", c =>
+            c.HandleAsync(async handler => (await handler.Database.EnsureCreatedAsync(), await handler.Db.NoteAsync("a")))),
+        Of("context can connect in its transaction", async c =>
+        {
+            await c.Database.BeginTransactionAsync();
+            var seen = (await c.Db.NoteAsync("a"), await c.Database.CanConnectAsync(), await c.Db.NoteAsync("b"));
+            await c.Database.CommitTransactionAsync();
+            return seen;
+        }),
+        Of("context finds its database created in its transaction", async c =>
+        {
+            await c.Database.BeginTransactionAsync();
+            var seen = (await c.Db.NoteAsync("a"), await c.Database.EnsureCreatedAsync(), await c.Db.NoteAsync("b"));
+            await c.Database.CommitTransactionAsync();
+            return seen;
+        }),
         Of("context lists its migrations", async c => (await c.Database.GetAppliedMigrationsAsync(), await c.Db.NoteAsync("a")))
             .AtomicMayRefuse(Pg),
         Sync("context names its provider", c => (c.Database.ProviderName, c.Database.IsNpgsql(), c.Database.IsSqlite(), c.Own.Database)),
