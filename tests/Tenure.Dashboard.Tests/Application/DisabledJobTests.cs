@@ -25,7 +25,7 @@ public sealed class DisabledJobTests
 
         await using Replica web = await Replica.StartAsync(builder =>
         {
-            builder.Services.AddSingleton<TimeProvider>(new YearsLater());
+            builder.Services.AddSingleton<TimeProvider>(new ClockAhead { By = TimeSpan.FromDays(9 * 365) });
             Add(builder, isEnabled: false);
         });
 
@@ -49,8 +49,10 @@ public sealed class DisabledJobTests
             FailedTicks = [0],
         };
         foreach (string name in names) await WriteAsync(name, late);
+        ClockAhead clock = new();
         await using Replica web = await Replica.StartAsync(builder =>
         {
+            builder.Services.AddSingleton<TimeProvider>(clock);
             TenureBuilder shop = builder.Services.AddShop(election => election.UseRecords((_, name) => _records.Open(name)));
             foreach (string name in names) shop.AddJob<IServiceProvider>(name, LeapDay, Replica.Succeed, job => job.Enabled = false);
         });
@@ -63,6 +65,8 @@ public sealed class DisabledJobTests
 
         // A worker's run is not announced.
         foreach (string name in names) await WriteAsync(name, late with { Next = ScheduleFormat.MaxInstant, FailedTicks = null });
+        // The page rightly trusts what the set has read a moment ago.
+        clock.By = TimeSpan.FromSeconds(1);
 
         (await web.GetWithoutOutageAsync("state?limit=1")).GetProperty("jobs").GetProperty("problems").GetInt32().ShouldBe(0);
 
@@ -83,8 +87,10 @@ public sealed class DisabledJobTests
         (await record.TryWriteAsync(ScheduleFormat.Write(state), (await record.ReadAsync(default))?.Version, default)).ShouldNotBeNull();
     }
 
-    private sealed class YearsLater : TimeProvider
+    private sealed class ClockAhead : TimeProvider
     {
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddYears(9);
+        public TimeSpan By { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + By;
     }
 }
