@@ -56,7 +56,8 @@ internal sealed class PlanJudge(PlanTrial trial, Snapshot unfenced, Exception? o
 
         // The transaction survives the loss of another connection, so a program that catches that error skips an item.
         bool mayHaveSkipped = attempt is { IsDisturbed: true, Execution.HiddenError: not null }
-            && _plan.Has(SideLeaves.Marker) && (_plan.Has($"{Delivery.LoseRequest}") || _plan.Has($"{Delivery.LoseResponse}"));
+            && (_plan.Has(SideLeaves.Marker) || _plan.Has(Leaves.QueryVault().Text))
+            && (_plan.Has($"{Delivery.LoseRequest}") || _plan.Has($"{Delivery.LoseResponse}"));
         bool isWhole = mayHaveSkipped || (ownError is null && end.HasRowsOf(unfenced));
         if (attempt.AtCancellation is { } seen && !end.HasRowsOf(seen) && attempt.AtTakeover is null)
             Report("cancelled-commit", attempt, $"has {end.DifferenceFrom(seen)}");

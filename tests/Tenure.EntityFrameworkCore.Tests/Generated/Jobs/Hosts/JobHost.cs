@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
 using System.Threading.Channels;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.Hosting;
@@ -20,7 +21,7 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
     private readonly StoppedCalendar _calendar = new(trial.Number);
     private readonly SkippingClock _clock = new();
     private readonly Channel<Attempt> _attempts = Channel.CreateUnbounded<Attempt>();
-    private readonly Channel<(bool HasSucceeded, bool IsFinal)> _results = Channel.CreateUnbounded<(bool, bool)>();
+    private readonly ConcurrentDictionary<string, Channel<(bool HasSucceeded, bool IsFinal)>> _results = [];
     private IHost? _host;
     private Task? _stopped;
     private Func<Task>? _atomicMethod;
@@ -69,7 +70,7 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
     public async Task<Attempt> NextAttemptAsync()
     {
         Attempt attempt = await _attempts.Reader.ReadAsync();
-        (attempt.HasSucceeded, attempt.IsFinal) = await _results.Reader.ReadAsync();
+        (attempt.HasSucceeded, attempt.IsFinal) = await ResultsOf($"{attempt.Tick.Attempt}").Reader.ReadAsync();
         return attempt;
     }
 
@@ -167,9 +168,14 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
 
     private void OnEvent(string category, EventId id, string text)
     {
-        if (id.Name is "RunSucceeded" or "RunFailed" or "RunInterrupted")
-            _results.Writer.TryWrite((id.Name == "RunSucceeded", text.Contains("will not be retried", StringComparison.Ordinal)));
+        if (id.Name is not ("RunSucceeded" or "RunFailed" or "RunInterrupted")) return;
+        ResultsOf(Regex.Match(text, @"attempt (\d+)").Groups[1].Value).Writer
+            .TryWrite((id.Name == "RunSucceeded", text.Contains("will not be retried", StringComparison.Ordinal)));
     }
+
+    /// <summary>Each leadership of a job logs from a queue of its own, so a retry's result can overtake that of its predecessor.</summary>
+    private Channel<(bool HasSucceeded, bool IsFinal)> ResultsOf(string attempt) =>
+        _results.GetOrAdd(attempt, _ => Channel.CreateUnbounded<(bool, bool)>());
 
     private void OnWarning(string category, EventId id, string text)
     {
