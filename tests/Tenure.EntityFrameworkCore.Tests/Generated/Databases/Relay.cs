@@ -76,6 +76,14 @@ internal sealed class Relay : IDisposable
         }
     }
 
+    /// <summary>MariaDB responds to each statement of a request. Its commit must not land after the judge has read the tables.</summary>
+    private static async Task DrainAsync(Socket server)
+    {
+        server.Shutdown(SocketShutdown.Send);
+        await using NetworkStream rest = new(server);
+        await rest.CopyToAsync(Stream.Null);
+    }
+
     private async Task ServeAsync(Socket accepted, int serverPort)
     {
         using Socket client = accepted, server = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -85,7 +93,9 @@ internal sealed class Relay : IDisposable
         Task requests = CopyAsync(client, server, async request =>
             delivery == Delivery.Normal && (delivery = await DecideAsync(request)) != Delivery.LoseRequest);
         Task responses = CopyAsync(server, client, _ => new(delivery == Delivery.Normal));
-        if (await Task.WhenAny(requests, responses) == requests || delivery != Delivery.Normal) return;
+        if (await Task.WhenAny(requests, responses) == requests) return;
+        if (delivery == Delivery.LoseResponse) await DrainAsync(server);
+        if (delivery != Delivery.Normal) return;
 
         // The server has ended the session. The driver notices that only when it uses the connection.
         Interlocked.Increment(ref _losses);

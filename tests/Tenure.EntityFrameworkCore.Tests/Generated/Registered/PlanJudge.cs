@@ -54,11 +54,9 @@ internal sealed class PlanJudge(PlanTrial trial, Snapshot unfenced, Exception? o
     {
         Snapshot end = attempt.AtEnd!;
 
-        // The transaction survives the loss of another connection, so a program that catches that error skips an item.
-        bool mayHaveSkipped = attempt is { IsDisturbed: true, Execution.HiddenError: not null }
-            && (_plan.Has(SideLeaves.Marker) || _plan.Has(Leaves.QueryVault().Text))
-            && (_plan.Has($"{Delivery.LoseRequest}") || _plan.Has($"{Delivery.LoseResponse}"));
-        bool isWhole = mayHaveSkipped || (ownError is null && end.HasRowsOf(unfenced));
+        // A seed's successor finds what the first attempt has committed.
+        bool mayDiffer = _attempts.Any(each => (each == attempt || each.Error is null) && MayDifferWithoutTenure(each));
+        bool isWhole = mayDiffer || (ownError is null && end.HasRowsOf(unfenced));
         if (attempt.AtCancellation is { } seen && !end.HasRowsOf(seen) && attempt.AtTakeover is null)
             Report("cancelled-commit", attempt, $"has {end.DifferenceFrom(seen)}");
         if (attempt.Error is null ? !isWhole : !isWhole && !end.HasRowsOf(Nothing))
@@ -70,6 +68,18 @@ internal sealed class PlanJudge(PlanTrial trial, Snapshot unfenced, Exception? o
         if (attempt == _attempts[0] && !end.HasRowsOf(Nothing)) Report("whole-effect", attempt, "has committed");
         if (IsRefusal(error) ? causes.Count == 0 : error.GetType() != ownError?.GetType() || !ItemException.IsOwn(error))
             Report(causes.Count == 0 ? "locked-out" : "unclear-refusal", attempt, $"had [{string.Join(", ", causes.Keys)}]: {error}");
+    }
+
+    /// <summary>The oracle has run without faults. With these, the program itself chooses another result.</summary>
+    private bool MayDifferWithoutTenure(Attempt attempt)
+    {
+        // The transaction survives the loss of another connection, so a program that catches that error skips an item.
+        bool mayHaveSkipped = attempt.Execution.HiddenError is not null
+            && (_plan.Has(SideLeaves.Marker) || _plan.Has(Leaves.QueryVault().Text))
+            && (_plan.Has($"{Delivery.LoseRequest}") || _plan.Has($"{Delivery.LoseResponse}"));
+        // A callback keeps its context's strategy, whose retry after the program's own error finds the changes of the first try.
+        bool mayHaveRetried = _plan.Setup.Retries && _plan.Has($"{Site.Callback}") && _plan.Has(Mishaps.Transient().Text);
+        return attempt.IsDisturbed && (mayHaveSkipped || mayHaveRetried);
     }
 
     private void CheckPlain()
