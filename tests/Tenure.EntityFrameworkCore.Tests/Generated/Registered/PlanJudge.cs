@@ -55,7 +55,8 @@ internal sealed class PlanJudge(PlanTrial trial, Snapshot unfenced, Exception? o
         Snapshot end = attempt.AtEnd!;
 
         // A seed's successor finds what the first attempt has committed.
-        bool mayDiffer = _attempts.Any(each => (each == attempt || each.Error is null) && MayDifferWithoutTenure(each));
+        bool mayDiffer = MayDifferWithoutTenure(attempt)
+            || _attempts.Any(each => each.Error is null && MayDifferWithoutTenure(each) && end.HasRowsOf(each.AtEnd!));
         bool isWhole = mayDiffer || (ownError is null && end.HasRowsOf(unfenced));
         if (attempt.AtCancellation is { } seen && !end.HasRowsOf(seen) && attempt.AtTakeover is null)
             Report("cancelled-commit", attempt, $"has {end.DifferenceFrom(seen)}");
@@ -78,7 +79,7 @@ internal sealed class PlanJudge(PlanTrial trial, Snapshot unfenced, Exception? o
             && (_plan.Has(SideLeaves.Marker) || _plan.Has(Leaves.QueryVault().Text))
             && (_plan.Has($"{Delivery.LoseRequest}") || _plan.Has($"{Delivery.LoseResponse}"));
         // A callback keeps its context's strategy, whose retry after the program's own error finds the changes of the first try.
-        bool mayHaveRetried = _plan.Setup.Retries && _plan.Has($"{Site.Callback}") && _plan.Has(Mishaps.Transient().Text);
+        bool mayHaveRetried = attempt is { Error: null, Execution.HasRetriedInCallback: true } && _plan.Has(Mishaps.Transient().Text);
         return attempt.IsDisturbed && (mayHaveSkipped || mayHaveRetried);
     }
 

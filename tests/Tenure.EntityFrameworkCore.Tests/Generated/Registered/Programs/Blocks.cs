@@ -56,11 +56,12 @@ internal static class Blocks
         $"transaction with {ending}{(hasStrategy ? " in the strategy" : "")}{(isSync ? ", synchronously" : "")}",
         (client, steps) =>
         {
-            int value = client.Value;
+            int value = client.Value, tries = 0;
             return hasStrategy ? client.Db.Database.CreateExecutionStrategy().ExecuteAsync(RunAsync) : RunAsync();
 
             async Task RunAsync()
             {
+                if (++tries > 1 && Leadership.Current is null) client.Execution.HasRetriedInCallback = true;
                 client.Value = value;
                 await using OwnTransaction transaction = await OwnTransaction.BeginAsync(client, isSync);
                 await client.RunAsync(steps);

@@ -33,6 +33,9 @@ internal sealed class Execution(Plan plan, Lane lane, Attempt? attempt, Cancella
     /// <summary>An error that the program has caught, and that it would not have had by itself.</summary>
     public Exception? HiddenError { get; set; }
 
+    /// <summary>Whether a context's strategy has repeated a transaction on a thread without the execution context.</summary>
+    public bool HasRetriedInCallback { get; set; }
+
     /// <summary>Those that the program has written inside <see cref="Leadership.Suppress"/>.</summary>
     public ConcurrentQueue<int> DeliberateMemos { get; } = [];
 
