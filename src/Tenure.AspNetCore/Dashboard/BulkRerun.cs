@@ -97,7 +97,7 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
         // Ten old ticks that always fail must not block the others.
         long? first = state.BulkRequest?.NextTick;
         long? next = null;
-        foreach (long tick in (state.FailedTicks ?? []).OrderBy(tick => tick < first).ThenBy(tick => tick))
+        foreach (long tick in (state.FailedRanges ?? []).Select(range => range.First).OrderBy(tick => tick < first).ThenBy(tick => tick))
         {
             RunState? last = state.Runs.FirstOrDefault(run => run.Tick == tick);
             // The tenant's record may not have the pause of its whole job yet.
@@ -125,7 +125,7 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
             return $"only {RunRequests.MaxReruns} ticks of a job can wait; repeat this when they have run";
         if ((last?.Ended ?? last?.Started) > failedUntil) return "a tick has failed after the count";
         if (failedUntil is { } id && state.BulkRequest?.Id == id) return "the job has already received this request";
-        return RunRequests.RerunProblem(state, tick, isKnown: true);
+        return RunRequests.RerunProblem(state, tick, isKnown: true, Timetable.TicksOf);
     }
 
     private sealed record Outcome(string Job, string Label)

@@ -44,7 +44,7 @@ internal static class ScheduleFlags
         "The delay after a tick's first failed attempt. It doubles with each further one, up to an hour.",
         0,
         CommonOptions.MaxSeconds,
-        (int)Defaults.RetryDelay.TotalSeconds);
+        (int)ScheduleOptions.UsualRetryDelay.TotalSeconds);
 
     private static readonly Option<bool> RetryUntilNextTick = new("--retry-until-next-tick")
     {

@@ -60,7 +60,7 @@ internal sealed class JobDirectory(
             TenantJobs = tenantJobs.Count,
             Counts = Enum.GetValues<JobFilter>().ToDictionary(filter => $"{filter}".ToLowerInvariant(), CountApart),
             TenantsWithProblems = [.. TenantsIn(JobFilter.Problems)],
-            FailedTicks = jobs.Sum(job => job.FailedTicks),
+            FailedTicks = jobs.Sum(job => job.FailedTickCount),
             Rows = await Task.WhenAll(all.Skip(query.Offset).Take(query.JobLimit).Select(ReadAsync)),
         };
 
@@ -100,7 +100,7 @@ internal sealed class JobDirectory(
 
     /// <summary>Thousands of tenants must not push the other jobs to the last page.</summary>
     private static IEnumerable<JobSnapshot> InOrder(IEnumerable<JobSnapshot> jobs) => jobs
-        .OrderBy(job => (job.Problem != JobProblem.Failing, job.Problem is null, job.FailedTicks == 0, job.Source is not null))
+        .OrderBy(job => (job.Problem != JobProblem.Failing, job.Problem is null, job.FailedTickCount == 0, job.Source is not null))
         .ThenBy(job => job.Name, StringComparer.Ordinal);
 
     private static DateTimeOffset? TimeOf(long? instant) =>
@@ -122,7 +122,7 @@ internal sealed class JobDirectory(
                 Count(JobFilter.Running),
                 Count(JobFilter.Paused),
                 Unread: tenants.Count(job => job.State is null),
-                tenants.Sum(job => job.FailedTicks),
+                tenants.Sum(job => job.FailedTickCount),
                 TimeOf(tenants.Max(job => job.State?.Last?.Started)),
                 await Task.WhenAll(ofEachError.UnionBy(tenants, job => job.Id).Take(shown).Select(readRow))),
         };

@@ -26,7 +26,7 @@ internal sealed record JobPage(int Total, int Found, int Problems, int Running, 
     [JsonIgnore]
     public IReadOnlyList<string> TenantsWithProblems { get; init; } = [];
 
-    public int FailedTicks { get; init; }
+    public long FailedTicks { get; init; }
 
     public IReadOnlyList<JobRow> Rows { get; init; } = [];
 }

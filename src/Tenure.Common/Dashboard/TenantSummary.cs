@@ -9,6 +9,6 @@ internal sealed record TenantSummary(
     int Running,
     int Paused,
     int Unread,
-    int FailedTicks,
+    long FailedTicks,
     DateTimeOffset? LastStart,
     IReadOnlyList<JobRow> Rows);

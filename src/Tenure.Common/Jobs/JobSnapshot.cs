@@ -35,10 +35,11 @@ internal sealed record JobSnapshot(string Id, ScheduleState? State, JobVerdict V
 
     public string? Version => State is null ? null : JobVersion.Of(State).ToString();
 
-    public int FailedTicks => State?.FailedTicks?.Count ?? 0;
+    public long FailedTickCount => FailedTicks.CountIn(State);
 
     /// <summary>The error of the last run, or else that of the newest failed tick.</summary>
-    public string? Error => State?.Last?.Error ?? State?.Runs.FirstOrDefault(run => State.FailedTicks?.Contains(run.Tick) == true)?.Error;
+    public string? Error =>
+        State?.Last?.Error ?? State?.Runs.FirstOrDefault(run => FailedTicks.Find(State, run.Tick) is not null)?.Error;
 
     /// <summary>Zero if runs have ended and none has succeeded, so that an alert on its age also fires for such a job.</summary>
     public long? LastSuccess => State?.SucceededAt ?? (State?.Runs.Any(run => run.Status != RunStatus.Running) == true ? 0 : null);
@@ -47,7 +48,7 @@ internal sealed record JobSnapshot(string Id, ScheduleState? State, JobVerdict V
     public JobProblem? Problem =>
         OtherFindings is [] ? Verdict.Problem : OtherFindings.Select(other => (JobProblem?)other.Problem).Append(Verdict.Problem).Min();
 
-    public bool NeedsAttention => Problem is not null || FailedTicks > 0;
+    public bool NeedsAttention => Problem is not null || FailedTickCount > 0;
 
     /// <summary>More about the problem, or else about a conflict or a change of the schedule that is none.</summary>
     public string? Note => Findings().FirstOrDefault(finding => finding.Problem == Problem)?.Message ?? this switch
@@ -89,10 +90,12 @@ internal sealed record JobSnapshot(string Id, ScheduleState? State, JobVerdict V
         }
 
         // No later tick makes up for these.
-        if (!Verdict.IsFailing && Plan is { OwesTicks: true, Missed: MissedPolicy.All } && state.FailedTicks is [.., var oldest] undone)
+        if (!Verdict.IsFailing && Plan is { IsAtomic: true } && state.FailedRanges is [var oldest, ..] undone)
         {
-            string since = RunText.Instant(oldest);
-            yield return new(JobProblem.Failing, $"{undone.Count} ticks since {since} are undone, so run them again or dismiss them");
+            string advice = undone.All(range => range.IsWaiting) ? "and wait to run again"
+                : undone.All(range => range.IsInDoubt) ? "but other runs may have done their work, so check that and dismiss them"
+                : "so run them again or dismiss them";
+            yield return new(JobProblem.Failing, $"{FailedTickCount} ticks since {RunText.Instant(oldest.First)} are undone, {advice}");
         }
 
         if (state.Lost is { } lost)

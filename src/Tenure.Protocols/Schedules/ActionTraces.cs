@@ -40,8 +40,19 @@ internal static class ActionTraces
         return before?.Reruns?.FirstOrDefault(rerun => rerun.Tick == tick) is { } queued ? after.Reruns?.Contains(queued) != true : null;
     }
 
-    public static bool? OfDismissal(ScheduleState? before, ScheduleState after) =>
-        before?.Runs.FirstOrDefault(run => run.Status != RunStatus.Running) is { IsDismissed: false } newest
+    /// <summary>Only a request for the same ticks can have made one of them wait or start.</summary>
+    public static ActionTrace OfRange(TickSpan span) => (before, after) =>
+    {
+        RunState[] started = StartedSince(before, after);
+        bool waits = after.FailedRanges?.Any(range => range.IsWaiting && span.Overlaps(range)) == true;
+        bool hasWaited = before?.FailedRanges?.Any(range => range.IsWaiting && span.Overlaps(range)) == true;
+        if (hasWaited || before?.Reruns is not null) return null;
+        if (waits || started.Any(run => run.IsRerun && span.Contains(run.Tick))) return true;
+        return started.Length < ScheduleState.MaxRuns ? false : null;
+    };
+
+    public static ActionTrace OfDismissal(TickSpan span) => (before, after) =>
+        span == TickSpan.All && before?.Runs.FirstOrDefault(run => run.Status != RunStatus.Running) is { IsDismissed: false } newest
             ? Find(newest, after)?.IsDismissed
             : null;
 

@@ -47,13 +47,14 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             Commits = remembered?.Commits,
             Lost = remembered?.Lost is { } lost ? lost with { IsRequested = false } : null,
             EarlyTicks = remembered?.EarlyTicks,
+            CreatedAt = remembered is null ? cursor : remembered.CreatedAt,
         };
         if (remembered is null) return state;
-        state = FailedTicks.AfterLoss(state, remembered);
 
         // Another replica may have started the remembered ticks, retries and requests, so none of them starts here.
         SkipReason reason = remembered.IsPaused ? SkipReason.Paused : SkipReason.RecordLost;
-        state = FailedTicks.Add(state, OwedTicks.ListUpTo(plan, remembered, now).FailedTicks ?? []);
+        ScheduleState listed = FailedTicks.Add(OwedTicks.ListUpTo(plan, remembered, now), FailedTicks.Open(remembered), plan.TicksOf);
+        state = RangeRequests.Withdraw(state with { FailedRanges = listed.FailedRanges });
         return Skips.RangeOf(plan, remembered, now, reason) is { } range ? Skips.Add(state, range) : state;
     }
 
@@ -121,18 +122,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// <summary>Whether a planned stop of this run would use no attempt.</summary>
     public bool HasFreeStop(RunState run) => plan.Attempts > 1 && run.Stops < RunState.MaxStops;
 
-    /// <summary>When the tick of a run that has ended starts again; null if it does not.</summary>
-    public long? RetryAt(ScheduleState state, RunState ended)
-    {
-        bool isRepeated = ended.Status != RunStatus.Succeeded && (ended.UsedAttempts < plan.Attempts || IsExtended(state, ended));
-        bool wasReset = ended.Tick > state.Cursor;
-        if (!isRepeated || wasReset || ended.IsCancelled) return null;
-        if (ended.Status != RunStatus.Failed) return ended.Started;
-        if (ended.IsFinal) return null;
-
-        long retryAt = ended.Ended!.Value + plan.DelayAfter(ended.UsedAttempts);
-        return IsSuperseded(state, ended, retryAt) ? null : retryAt;
-    }
+    /// <inheritdoc cref="Retries.At"/>
+    public long? RetryAt(ScheduleState state, RunState ended) => Retries.At(plan, state, ended);
 
     /// <summary>Whether a run's tick would start again if the run ended now. Any thread may ask.</summary>
     public bool WouldRetry(ScheduleState state, RunState running, RunStatus status, long now) =>
@@ -145,8 +136,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (stored is null && Remembered is null && IsJobNew) state = ScheduleChange.ListBeforeCreation(plan, state);
         if (state.Last is { Status: RunStatus.Running } abandoned)
             state = Finish(state, WithStatus(abandoned, RunStatus.Interrupted));
-        state = FailedTicks.Recover(Adopt(state, now));
-        return state with { Token = token, HasFixedName = plan.HasFixedName };
+        state = FailedTicks.Recover(plan, Adopt(state, now));
+        return state with { Token = token, HasFixedName = plan.HasFixedName, IgnoresTick = plan.IgnoresTick };
     }
 
     private ScheduleState Adopt(ScheduleState state, long now)
@@ -166,12 +157,6 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         return hasMissed ? Skips.UpTo(plan, state, upTo, SkipReason.Removed) : state;
     }
 
-    /// <summary>The ticks that may still start.</summary>
-    private TickSequence RunnableTicks(ScheduleState state) => plan.TicksOf(state).Without(Pauses.Of(state));
-
-    /// <summary>Whether a retry that was due at this instant is dropped.</summary>
-    private bool IsMissed(long due, long now) => plan.Missed == MissedPolicy.None && due <= now - plan.Grace;
-
     private RunState WithStatus(RunState run, RunStatus status) =>
         run with { Status = status, IsStopped = run.IsStopped && status == RunStatus.Interrupted && HasFreeStop(run) };
 
@@ -182,37 +167,11 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (ended.Status == RunStatus.Succeeded && !state.IsBackfill(ended))
             state = state with { SucceededAt = ended.Ended };
         state = LostEffects.AfterRun(state, ended, plan.TicksOf(state)).WithLast(ended with { Positions = null });
-        if (RetryAt(state, ended) is not { } retryAt) return FailedTicks.Settle(state, ended);
+        if (RetryAt(state, ended) is not { } retryAt) return FailedTicks.Settle(plan, state, ended);
         if (!ended.IsRerun) return state with { RetryAt = retryAt };
 
         RerunState retry = new(ended.Tick, ended.Attempt + 1, ended.StopsAfter, ended.EndedBy ?? ended.Started, retryAt);
         return state with { Reruns = [retry, .. (state.Reruns ?? []).Take(RunRequests.MaxReruns)] };
-    }
-
-    /// <summary>
-    /// Whether a tick that has used its attempts gets another. A crash may recur and harm other jobs, so it ends the series. So does an
-    /// operator's rerun, which would have to wait.
-    /// </summary>
-    private bool IsExtended(ScheduleState state, RunState ended)
-    {
-        if (!plan.ExtendsRetries || ended.IsManual) return false;
-        if (ended.Status != RunStatus.Failed) return ended.IsStopped;
-        long began = state.Runs.Where(run => run.Tick == ended.Tick).Append(ended).Min(run => run.Started);
-        bool isInTime = ended.Ended + plan.DelayAfter(ended.UsedAttempts) - began <= SchedulePlan.MaxExtendedTime;
-        return isInTime && ended.UsedAttempts < SchedulePlan.MaxExtendedAttempts && state.Reruns is null;
-    }
-
-    private bool IsBeyondAttempts(RunState ended) => plan.ExtendsRetries && ended.UsedAttempts >= plan.Attempts;
-
-    /// <summary>Whether a later tick is due at this instant, and replaces the retry of a failed run.</summary>
-    private bool IsSuperseded(ScheduleState state, RunState ended, long instant)
-    {
-        bool yields = plan.RetryUntilNextTick || IsBeyondAttempts(ended);
-        if (!yields || state.IsPaused || ended is not { Status: RunStatus.Failed, IsRerun: false }) return false;
-
-        // A tick that will be skipped replaces nothing.
-        long after = plan.SkipWhileRunning ? Math.Max(state.Cursor, (ended.Ended ?? 0) - 1) : state.Cursor;
-        return RunnableTicks(state).NextAfter(after) <= instant;
     }
 
     private ScheduleStep Advance(ScheduleState state, long now)
@@ -229,8 +188,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
 
         // Reruns and planned ticks take turns, so that neither can starve the other.
         bool isTicksTurn = due is not null && state.Last is { IsRerun: true };
-        if (!isTicksTurn && state.OpenReruns.FirstOrDefault(waiting => waiting.IsDue(now)) is { } rerun)
-            return StartRerun(state, rerun, now);
+        RerunState? rerun = state.OpenReruns.FirstOrDefault(waiting => waiting.IsDue(now)) ?? RangeRequests.Next(state, now);
+        if (!isTicksTurn && rerun is not null) return StartRerun(state, rerun, now);
         if (due is not null) return StartOrSkip(state, due.Value, now);
         if (!state.IsRequested) return Idle(state, now);
 
@@ -242,13 +201,14 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep Retry(ScheduleState state, RunState last, long retryAt, long now)
     {
         if (state.IsRetryPaused) return Idle(state, now);
-        bool isMissed = last.EndedBy is { } ended && IsMissed(Math.Max(retryAt, ended), now);
-        if (!state.IsRequested && (IsSuperseded(state, last, now) || isMissed))
-            return Write(FailedTicks.Settle(state, last) with { RetryAt = null }, now);
+        if (!state.IsRequested && Retries.IsDropped(plan, state, now))
+            return Write(FailedTicks.Settle(plan, state, last) with { RetryAt = null }, now);
 
         // A clock that is behind the one of the last attempt must not lengthen the delay.
         bool isClockBehind = now < (last.Ended ?? last.Started);
-        bool isAwaited = state.IsRequested || (IsBeyondAttempts(last) && state.Reruns is not null);
+
+        // Reruns wait behind the retry, and whoever has asked for them has probably ended the outage.
+        bool isAwaited = state.IsRequested || (Retries.WaitsOutOutage(plan, last) && (state.Reruns is not null || state.HasOpenRange));
         bool isDue = isAwaited || now >= retryAt || isClockBehind || last.Status != RunStatus.Failed;
         if (!isDue) return Idle(state, now);
         RunState run = NewRun(last.Tick, now);
@@ -261,7 +221,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// </summary>
     private long? DueTick(ScheduleState state, long now)
     {
-        if (RunnableTicks(state).NextAfter(state.Cursor) is not { } next || next > now) return null;
+        if (plan.RunnableTicksOf(state).NextAfter(state.Cursor) is not { } next || next > now) return null;
         return state.IsRequested || (!state.IsPaused && StartOf(state, next) <= now) ? next : null;
     }
 
@@ -273,8 +233,9 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep.Write StartOrSkip(ScheduleState state, long due, long now)
     {
         long missedUpTo = DueUpTo(state, now - plan.Grace);
-        if (OwedTicks.TryLimitCatchUp(plan, state, due, missedUpTo) is { } limited) return Write(limited, now);
-        if (due > missedUpTo || plan.Missed == MissedPolicy.All) return Start(state, NewRun(due, now));
+        ScheduleState limited = OwedTicks.LimitCatchUp(plan, state, missedUpTo, oldUpTo: now - OwedTicks.CatchUpTime);
+        if (!ReferenceEquals(limited, state)) return Advance(limited, now) as ScheduleStep.Write ?? Write(limited, now);
+        if (due > missedUpTo || plan.Missed is MissedPolicy.All or MissedPolicy.Recent) return Start(state, NewRun(due, now));
 
         long? chosen = TickAfterMissed(state, missedUpTo, now);
         long skippedUpTo = chosen is null ? missedUpTo : chosen.Value - 1;
@@ -286,7 +247,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private long? TickAfterMissed(ScheduleState state, long missedUpTo, long now)
     {
         // A tick that is still in time replaces the missed ones.
-        TickSequence ticks = RunnableTicks(state);
+        TickSequence ticks = plan.RunnableTicksOf(state);
         long? inTime = ticks.NextAfter(missedUpTo);
         if (inTime is not null && inTime.Value <= now) return inTime;
         return plan.Missed == MissedPolicy.Latest ? ticks.Latest(state.Cursor, missedUpTo) : null;
@@ -297,7 +258,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// </summary>
     private long DueUpTo(ScheduleState state, long instant)
     {
-        TickSequence ticks = RunnableTicks(state);
+        TickSequence ticks = plan.RunnableTicksOf(state);
         if (ticks.NextAfter(state.Cursor) is not { } first || first > instant) return instant;
         if (StartOf(state, first) > instant) return first - 1;
         long latest = ticks.Latest(state.Cursor, instant);
@@ -337,8 +298,12 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
 
     private ScheduleStep.Write StartRerun(ScheduleState state, RerunState rerun, long now)
     {
-        if (rerun.Attempt > 1 && IsMissed(Math.Max(rerun.DueAt, rerun.Since), now))
-            return Write(FailedTicks.Add(RunRequests.WithoutRerun(state, rerun.Tick), rerun.Tick), now);
+        state = RangeRequests.Take(RunRequests.WithoutRerun(state, rerun.Tick), rerun.Tick, plan.TicksOf);
+        bool isMissed = rerun.Attempt > 1 && plan.Missed == MissedPolicy.None && Math.Max(rerun.DueAt, rerun.Since) <= now - plan.Grace;
+
+        // Another run may have served its period since the request.
+        if (isMissed || FailedTicks.Find(state, rerun.Tick) is { NeedsConsent: true })
+            return Write(FailedTicks.Add(state, [rerun.Tick], plan.TicksOf), now);
 
         RunState run = NewRun(rerun.Tick, now) with
         {
@@ -350,7 +315,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
 
         // Only its start distinguishes it from earlier runs of its tick, and a test's clock may not have moved.
         while (state.Runs.Any(run.IsSameRun)) run = run with { Started = run.Started + 1 };
-        return Write(WithRun(RunRequests.WithoutRerun(state, rerun.Tick), run), now);
+        return Write(WithRun(state, run), now);
     }
 
     private ScheduleState WithRun(ScheduleState state, RunState run)

@@ -49,8 +49,8 @@ internal readonly record struct JobVerdict
         get
         {
             if (IgnoresLateness) return null;
-            if (IsUnattended) return new(Earlier(Due!.Value, TickBehindRetry), CauseOfNoStart);
-            if (AsOf - TickBehindRetry > Grace) return new(TickBehindRetry!.Value, CauseOfWait);
+            if (IsUnattended) return new(Earlier(Due!.Value, TickBehindRetry), CauseInRun ?? LatenessCause.Unknown);
+            if (AsOf - TickBehindRetry > Grace) return new(TickBehindRetry!.Value, CauseInRun ?? LatenessCause.Retry);
             return Streak is { } streak && HasLasted(streak) ? new(streak.Since, LatenessCause.Skips, streak.Reason) : null;
         }
     }
@@ -89,22 +89,12 @@ internal readonly record struct JobVerdict
     /// <summary>When the first attempt failed, if its tick is still being retried.</summary>
     private long? RetriedSince { get; init; }
 
-    private bool IsRetryRunning { get; init; }
-
     /// <summary>When the first tick that waits for a retry should have started.</summary>
     private long? TickBehindRetry { get; init; }
 
     private SkipStreak? Streak { get; init; }
 
-    private LatenessCause CauseOfNoStart => this switch
-    {
-        { IsRunAbandoned: true } => LatenessCause.AbandonedRun,
-        { IsRetryRunning: true } => LatenessCause.Retry,
-        { IsRunning: true } => LatenessCause.LongRun,
-        _ => LatenessCause.Unknown,
-    };
-
-    private LatenessCause CauseOfWait => IsRunAbandoned ? LatenessCause.AbandonedRun : LatenessCause.Retry;
+    private LatenessCause? CauseInRun => Runner is null ? null : IsRunAbandoned ? LatenessCause.AbandonedRun : LatenessCause.LongRun;
 
     private long? RivalAt { get; init; }
 
@@ -133,7 +123,6 @@ internal readonly record struct JobVerdict
             Due = DueOf(state),
             HasFailed = ShowsFailure(state, grace),
             RetriedSince = state.RetryAt is null && !IsRetry(state.Last) ? null : FirstFailureOf(state),
-            IsRetryRunning = IsRetry(state.Last),
             TickBehindRetry = TickBehindRetryOf(state),
             Streak = SkipStreak.Of(state),
         };
@@ -198,7 +187,7 @@ internal readonly record struct JobVerdict
     {
         RunState? running = state.Last is { Status: RunStatus.Running, IsRerun: false } last ? last : null;
         IEnumerable<RunState> undismissed = state.Runs.TakeWhile(run => !run.IsDismissed);
-        RunState[] failures = [.. undismissed.Where(Counts).TakeWhile(run => run.Status != RunStatus.Succeeded)];
+        RunState[] failures = [.. undismissed.Where(Counts).TakeWhile(run => !HasSucceeded(run))];
         if (failures is not [var failed, ..]) return false;
 
         // For a frequent job, the next tick is as good as another attempt.
@@ -207,7 +196,12 @@ internal readonly record struct JobVerdict
         return failures.Length >= MaxFailures || !isRepeated;
 
         // A planned stop is no failure, because its tick starts again.
-        bool Counts(RunState run) => run.Status != RunStatus.Running && !state.IsBackfill(run) && !run.IsStopped && !IsGivenUp(run);
+        bool Counts(RunState run) =>
+            run.Status != RunStatus.Running && !state.IsBackfill(run) && !run.IsStopped && !IsGivenUp(run) && !state.IsSwitchedOff(run);
+
+        // A rerun that has repaired the tick stops counting itself once a later tick has ended, even by a cancellation.
+        bool HasSucceeded(RunState run) =>
+            state.Runs.Any(last => last.Tick == run.Tick && last.Status == RunStatus.Succeeded && last.Started >= run.Started);
 
         // An operator who has cancelled a tick needs no reminder of its attempts. A cancelled rerun leaves the first failure.
         bool IsGivenUp(RunState run) => run.Status != RunStatus.Succeeded && state.Runs.Any(last =>

@@ -17,9 +17,9 @@ namespace Tenure.Protocols.Schedules;
 /// <param name="Lost">A digest of the lost ticks.</param>
 /// <param name="FailedCount">The number of failed ticks.</param>
 /// <param name="FailedUpTo">The newest failed tick; 0 if there was none.</param>
-internal sealed record JobVersion(uint Run, TickPhase Phase, uint Present, uint Settings, uint Lost, int FailedCount, long FailedUpTo)
+internal sealed record JobVersion(uint Run, TickPhase Phase, uint Present, uint Settings, uint Lost, long FailedCount, long FailedUpTo)
 {
-    private const int Length = 47;
+    private const int Length = 57;
     private const string ManyRuns = "too many runs have started to tell what has changed";
 
     public static JobVersion Of(ScheduleState state) => new(
@@ -28,20 +28,20 @@ internal sealed record JobVersion(uint Run, TickPhase Phase, uint Present, uint 
         PresentOf(state),
         Digest($"{state.IsPaused} {state.PauseVersion ?? 0} {state.Name}"),
         Digest($"{string.Join(' ', state.Lost?.Ticks ?? [])}"),
-        state.FailedTicks?.Count ?? 0,
-        state.FailedTicks is [var newest, ..] ? newest : 0);
+        FailedTicks.CountIn(state),
+        state.FailedRanges is [.., var newest] ? newest.Last : 0);
 
     /// <summary>Returns null if the text is not a result of <see cref="ToString"/>.</summary>
     public static JobVersion? Parse(string text)
     {
         if (text.Length != Length || !text.All(char.IsAsciiHexDigit)) return null;
-        return new((uint)At(0, 8), (TickPhase)At(8, 1), (uint)At(9, 8), (uint)At(17, 8), (uint)At(25, 8), (int)At(33, 2), At(35, 12));
+        return new((uint)At(0, 8), (TickPhase)At(8, 1), (uint)At(9, 8), (uint)At(17, 8), (uint)At(25, 8), At(33, 12), At(45, 12));
 
         long At(int start, int length) => long.Parse(text.AsSpan(start, length), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
     }
 
     public override string ToString() =>
-        FormattableString.Invariant($"{Run:x8}{(int)Phase:x1}{Present:x8}{Settings:x8}{Lost:x8}{FailedCount:x2}{FailedUpTo:x12}");
+        FormattableString.Invariant($"{Run:x8}{(int)Phase:x1}{Present:x8}{Settings:x8}{Lost:x8}{FailedCount:x12}{FailedUpTo:x12}");
 
     /// <summary>A planned tick that has satisfied an earlier request would have run anyway, so it does not count.</summary>
     public string? CheckRequest(ScheduleState state)
@@ -62,8 +62,8 @@ internal sealed record JobVersion(uint Run, TickPhase Phase, uint Present, uint 
             return newest.Status == RunStatus.Succeeded ? "that tick has had a run, which has succeeded" : "that tick has had a run";
         bool isRequested = state.Reruns?.Any(rerun => rerun.Tick == tick && rerun.Attempt == 1) == true
             || (state is { IsRequested: true, RetryAt: not null } && state.Last!.Tick == tick);
-        if (isRequested) return "that tick already waits to run again";
-        bool mayBeDismissed = tick <= FailedUpTo && state.FailedTicks?.Contains(tick) != true && !HasSameFailures(state);
+        if (isRequested || FailedTicks.Find(state, tick) is { IsWaiting: true }) return "that tick already waits to run again";
+        bool mayBeDismissed = tick <= FailedUpTo && FailedTicks.Find(state, tick) is null && !HasSameFailures(state);
         return mayBeDismissed ? "its failed ticks have changed" : null;
     }
 
@@ -73,7 +73,7 @@ internal sealed record JobVersion(uint Run, TickPhase Phase, uint Present, uint 
     public string? CheckDismissal(ScheduleState state)
     {
         if (UnseenIn(state) is not { } unseen) return ManyRuns;
-        bool isRunAgain = unseen.Any(run => run.Tick <= FailedUpTo && state.FailedTicks?.Contains(run.Tick) == true);
+        bool isRunAgain = unseen.Any(run => run.Tick <= FailedUpTo && FailedTicks.Find(state, run.Tick) is not null);
         return !isRunAgain && HasSameFailures(state) && Of(state).Lost == Lost ? null : "its failed ticks have changed";
     }
 
@@ -82,7 +82,8 @@ internal sealed record JobVersion(uint Run, TickPhase Phase, uint Present, uint 
     public string? CheckRuns(ScheduleState state) => StartedIn(state) is [] ? null : "a run has started";
 
     /// <summary>Leaves the failures that have come since. The state must have passed <see cref="CheckDismissal"/>.</summary>
-    public ScheduleState Dismiss(ScheduleState state) => FailedTicks.Dismiss(state, FailedUpTo, unseenRuns: UnseenIn(state)?.Length ?? 0);
+    public ScheduleState Dismiss(ScheduleState state, TickSpan span, ScheduleParser parse) =>
+        FailedTicks.Dismiss(state, span, parse, listedUpTo: FailedUpTo, unseenRuns: UnseenIn(state)?.Length ?? 0);
 
     private static TickPhase PhaseOf(ScheduleState state) => state switch
     {
@@ -100,12 +101,9 @@ internal sealed record JobVersion(uint Run, TickPhase Phase, uint Present, uint 
     private static uint Digest(FormattableString text) =>
         BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(FormattableString.Invariant(text))));
 
-    /// <summary>A full list drops its oldest tick for each new one.</summary>
-    private bool HasSameFailures(ScheduleState state)
-    {
-        int count = state.FailedTicks?.Count(tick => tick <= FailedUpTo) ?? 0;
-        return count == FailedCount || (count < FailedCount && state.FailedTicks?.Count == FailedTicks.MaxCount);
-    }
+    /// <summary>A full list grows when it takes in the ticks between its oldest entries.</summary>
+    private bool HasSameFailures(ScheduleState state) =>
+        (state.FailedRanges ?? []).Where(range => range.Last <= FailedUpTo).Sum(range => range.Count) >= FailedCount;
 
     /// <summary>Returns null if the record no longer reaches back to the run that was seen.</summary>
     private RunState[]? StartedIn(ScheduleState state)

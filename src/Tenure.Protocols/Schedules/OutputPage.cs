@@ -38,7 +38,7 @@ internal sealed record OutputPage(IReadOnlyList<OutputEntry> Entries)
 
         // Failures that a retry has made good must not displace the last attempt of a tick that stays failed.
         IEnumerable<OutputEntry> failures = bySuccess[false]
-            .Where(entry => job.FailedTicks?.Contains(entry.Run.Tick) == true)
+            .Where(entry => FailedTicks.Find(job, entry.Run.Tick) is not null)
             .DistinctBy(entry => entry.Run.Tick)
             .Union(bySuccess[false]);
 
@@ -54,7 +54,7 @@ internal sealed record OutputPage(IReadOnlyList<OutputEntry> Entries)
 
         // A former leader does not know the runs after its own.
         bool IsListed(RunState run) =>
-            run.Started > output.Run.Started || job.Runs.Any(run.IsSameRun) || job.FailedTicks?.Contains(run.Tick) == true;
+            run.Started > output.Run.Started || job.Runs.Any(run.IsSameRun) || FailedTicks.Find(job, run.Tick) is not null;
     }
 
     private static int SizeOf(OutputEntry entry) => new OutputPage([entry]).Write().Length;

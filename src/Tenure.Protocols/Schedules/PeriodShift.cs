@@ -88,6 +88,9 @@ internal sealed class PeriodShift
     private bool TryDrop(ExpectedTicks? expected, long next)
     {
         if (expected is null || _passed is not { } passed || !LeavesGap(expected, passed, next) || HasSkipAfter(passed - 1)) return false;
+
+        // Nothing is owed for the time before the job existed, unless the former schedule's tick has come since.
+        if (passed <= _state.CreatedAt && !_skipped.Contains(expected.Next)) return false;
         Drop(_skipped.Contains(expected.Next) ? expected.Next : passed, next);
         return true;
     }

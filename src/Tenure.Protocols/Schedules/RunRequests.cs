@@ -9,9 +9,10 @@ internal static class RunRequests
     /// <param name="state">The job's record.</param>
     /// <param name="tick">The instant.</param>
     /// <param name="isKnown">Whether the schedule or the longer history has this tick.</param>
-    public static string? RerunProblem(ScheduleState state, long tick, bool isKnown)
+    /// <param name="parse">Evaluates the schedules of the failed ticks.</param>
+    public static string? RerunProblem(ScheduleState state, long tick, bool isKnown, ScheduleParser parse)
     {
-        bool isRecorded = state.Runs.Any(run => run.Tick == tick) || state.FailedTicks?.Contains(tick) == true
+        bool isRecorded = state.Runs.Any(run => run.Tick == tick) || IsListed(state, tick, parse)
             || state.SkippedRanges?.Any(range => range.First == tick || range.Last == tick) == true;
         bool isLost = state.Lost?.Ticks.Contains(tick) == true;
         if (!isKnown && !isRecorded && !isLost) return "it is not a tick of this job; give the planned instant, not the start";
@@ -40,9 +41,13 @@ internal static class RunRequests
     public static long? PresentTick(ScheduleState state) =>
         IsLastOpen(state) ? state.Last!.Tick : state.Reruns?.MinBy(rerun => rerun.DueAt)?.Tick;
 
-    /// <summary>Cancels this tick's run and its further attempts, and never those of another tick.</summary>
+    /// <summary>
+    /// Cancels this tick's run and its further attempts, and never those of another tick. A cancelled rerun also ends the request for a
+    /// range, whose ticks stay listed.
+    /// </summary>
     public static ScheduleState Cancel(ScheduleState state, long tick)
     {
+        if (HasRerun(state, tick)) state = RangeRequests.Withdraw(state);
         if (IsLastOpen(state) && state.Last is { IsCancelled: false } last && last.Tick == tick)
         {
             // While a retry waits, a request stands for that retry, and must not become a run of its own.
@@ -62,6 +67,9 @@ internal static class RunRequests
 
     public static bool IsLastOpen(ScheduleState state) =>
         state.RetryAt is not null || state.Last is { Status: RunStatus.Running };
+
+    private static bool IsListed(ScheduleState state, long tick, ScheduleParser parse) => FailedTicks.Find(state, tick) is { } range
+        && (range.First == tick || range.Last == tick || range.TicksBy(parse)?.Has(tick) == true);
 
     private static bool IsRetried(ScheduleState state, long tick) =>
         state.RetryAt is not null && state.Last?.Tick == tick;

@@ -19,6 +19,10 @@ internal static class ScheduleChange
         TickSequence former = plan.TicksOf(state);
         TickSequence own = new(plan.NextAfter);
         (long wantedSince, long since) = StartOf(plan, state, now);
+
+        // What is too old to run is listed as a range of the former schedule, however long the job was away.
+        if (plan.Missed != MissedPolicy.All)
+            state = OwedTicks.LimitCatchUp(plan, state, missedUpTo: Math.Min(since, now - plan.Grace), now - OwedTicks.CatchUpTime);
         since = Math.Max(since, Math.Min(state.Cursor, now));
         long[] waited = [.. former.Between(state.Cursor, now).Where(tick => !own.Has(tick))];
         long[] displaced = [.. own.Between(Math.Max(state.Cursor, wantedSince), since).Where(tick => !former.Has(tick))];
@@ -29,7 +33,13 @@ internal static class ScheduleChange
         long[] undone = [.. waited.Where(tick => tick <= since && tick != state.Change?.Repeats?.Later)];
         if (undone is [.., var last] && shift.Replaces(last)) undone = undone[..^1];
 
-        if (shift.Withdrawn is { } withdrawn) state = FailedTicks.Remove(Skips.Withdraw(state, withdrawn), withdrawn);
+        if (shift.Withdrawn is { } withdrawn)
+        {
+            state = Skips.Withdraw(state, state.SkippedRanges?.FirstOrDefault(skip => skip.First == withdrawn && skip.Count == 1));
+            state = FailedTicks.Change(state, new(withdrawn, withdrawn), plan.TicksOf, _ => null);
+        }
+
+        state = OwedTicks.ListUndone(plan, state, undone);
         state = new[] { waited, displaced, ofRival }.Aggregate(state, Skip);
         if (shift.Dropped is { } dropped) state = Skip(state, [dropped]);
 
@@ -48,7 +58,7 @@ internal static class ScheduleChange
             Uncounted = wantedSince > state.Cursor ? new UncountedSpan(state.Cursor, wantedSince) : null,
             Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition, shift.Expected),
         };
-        return OwedTicks.AfterChange(plan, state, undone);
+        return plan.IsAtomic && state.DroppedTick is { } tick ? FailedTicks.Add(state, [tick], plan.TicksOf) : state;
     }
 
     /// <summary>
@@ -60,8 +70,8 @@ internal static class ScheduleChange
         if (state.Uncounted is not { } span || plan.Since is not { } given || given >= span.UpTo) return state;
         long since = Math.Max(span.After, given);
         IEnumerable<long> ticks = new TickSequence(plan.NextAfter).Between(since, span.UpTo);
-        if (state.Change is { } last && plan.Parse?.Invoke(last.FormerExpression, last.FormerTimeZone) is { } former)
-            ticks = ticks.Where(tick => !new TickSequence(former).Has(tick));
+        if (state.Change is { } last && plan.TicksOf(last.FormerExpression, last.FormerTimeZone) is { } former)
+            ticks = ticks.Where(tick => !former.Has(tick));
 
         // One of them may already stand for a dropped period.
         ScheduleState listed = Skip(state, ticks.Where(tick => state.SkippedRanges?.Any(range => range.Last == tick) != true));
@@ -112,9 +122,9 @@ internal static class ScheduleChange
     private static IEnumerable<long> TicksOfRival(SchedulePlan plan, ScheduleState state, long now)
     {
         if (ScheduleConflict.RivalOf(state, now) is not { } report || Has(plan, report.Expression, report.TimeZone)) return [];
-        if (plan.Parse?.Invoke(report.Expression, report.TimeZone) is not { } ticks) return [];
+        if (plan.TicksOf(report.Expression, report.TimeZone) is not { } ticks) return [];
         long lastResponse = report.IsAcknowledged ? report.At : report.At - ScheduleConflict.ReportInterval;
-        return new TickSequence(ticks).Between(Math.Max(state.Cursor, lastResponse), now);
+        return ticks.Between(Math.Max(state.Cursor, lastResponse), now);
     }
 
     /// <summary>Lists ticks as skipped, without moving the cursor. Those in a pause have that as their reason.</summary>

@@ -35,7 +35,7 @@ internal static class ScheduleFormat
 
     public static byte[] Write(ScheduleState state) => state.AliasOf is { } election
         ? [.. AliasFormat, .. Encoding.UTF8.GetBytes(election)]
-        : [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(state, ScheduleJson.Default.ScheduleState)];
+        : [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(FailedTicksFormat.ToStored(state), ScheduleJson.Default.ScheduleState)];
 
     /// <summary>Returns null if the content cannot be used. The problem then continues a sentence about the record.</summary>
     public static ScheduleState? Read(ReadOnlySpan<byte> content, out string problem)
@@ -52,7 +52,8 @@ internal static class ScheduleFormat
             : "is damaged, and was not changed; restore it, or delete it to count the ticks from now";
         ScheduleState? state = ScheduleJson.Read(content, ThisFormat, ScheduleJson.Default.ScheduleState);
         if (state is not null) state = FromStored(state);
-        return state is not null && IsValid(state) ? state : null;
+        state = state is not null && IsValid(state) ? FailedTicksFormat.FromStored(state) : null;
+        return state is not null && HasValidFailures(state) ? state : null;
     }
 
     /// <summary>Reads the record as a store has it, with its <see cref="RecordHeader"/>. Returns null if it cannot be used.</summary>
@@ -78,10 +79,18 @@ internal static class ScheduleFormat
             || state.Last is { Status: RunStatus.Failed or RunStatus.Interrupted, IsRerun: false })
         && state.NextDelay is >= 0 and <= TimeSpan.MillisecondsPerDay && HasValidSkips(state)
         && IsList(state.Reruns, RunRequests.MaxReruns + 1, IsValid) && (state.Backlog is null || IsValid(state.Backlog))
-        && IsList(state.FailedTicks, FailedTicks.MaxCount, tick => IsInstant(tick))
+        && IsList(state.SingleFailedTicks, RangeFolding.MaxSingles, tick => IsInstant(tick)) && IsInstant(state.CreatedAt)
+        && IsList(state.FailedRanges, RangeFolding.MaxSize, range => range is not null)
         && IsInstant(state.Uncounted?.After) && IsInstant(state.Uncounted?.UpTo) && IsInstant(state.RetainedSince)
         && IsInstant(state.RemovedAt) && HasValidPauses(state) && (state.Change is null || IsValid(state.Change))
         && IsName(state.Set) && IsName(state.Name) && (state.Rival is null || IsValid(state.Rival)) && HasValidRecovery(state);
+
+    private static bool HasValidFailures(ScheduleState state) => state.FailedRanges is not { } ranges
+        || (ranges.All(IsValid) && ranges.Zip(ranges.Skip(1)).All(pair => pair.First.Last < pair.Second.First));
+
+    private static bool IsValid(FailedRange range) => IsInstant(range.First) && IsInstant(range.Last)
+        && (range.End is null || (range.First < range.Last && range.Count is > 1 and <= MaxInstant))
+        && IsText(range.End?.Schedule?.Expression ?? "") && IsText(range.End?.Schedule?.TimeZone ?? "");
 
     private static bool HasValidRecovery(ScheduleState state) =>
         IsInstant(state.PauseVersion) && IsInstant(state.SharedPause?.Version) && state.SkippedEarly is >= 0 and <= Skips.MaxCount

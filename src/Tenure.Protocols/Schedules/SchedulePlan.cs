@@ -18,14 +18,6 @@ internal sealed record SchedulePlan(
     /// <summary>More missed ticks in a row count as this many, because a clock can jump ahead by years.</summary>
     public const int MaxCounted = 100_000;
 
-    /// <summary>With <see cref="ExtendsRetries"/> and the default delay, they span about three and a half hours.</summary>
-    public const int MaxExtendedAttempts = 12;
-
-    /// <summary>With <see cref="ExtendsRetries"/>, how long after a tick's first attempt a further one may be due.</summary>
-    public const long MaxExtendedTime = 4 * TimeSpan.MillisecondsPerHour;
-
-    private const long MaxRetryDelay = TimeSpan.MillisecondsPerHour;
-
     /// <summary>The name of the job's election.</summary>
     public string Election { get; init; } = "";
 
@@ -44,8 +36,8 @@ internal sealed record SchedulePlan(
     /// <summary>Whether a failed tick gets no further attempt once the next one is due.</summary>
     public bool RetryUntilNextTick { get; init; }
 
-    /// <summary>Whether a planned tick that keeps failing gets more than <see cref="Attempts"/>, until the next one is due.</summary>
-    public bool ExtendsRetries { get; init; }
+    /// <summary>Whether the third attempt of a planned tick waits for the end of a short outage: see <see cref="Retries"/>.</summary>
+    public bool WaitsOutOutages { get; init; }
 
     /// <summary>Whether a second tick in one period would do damage: see <see cref="OwedTicks"/>.</summary>
     public bool IsAtomic { get; init; }
@@ -53,8 +45,8 @@ internal sealed record SchedulePlan(
     /// <summary>Whether a tick that is skipped by accident is also listed as failed.</summary>
     public bool OwesTicks { get; init; }
 
-    /// <summary>Whether only the newest <see cref="OwedTicks.MaxCatchUp"/> of the missed ticks run.</summary>
-    public bool LimitsCatchUp { get; init; }
+    /// <inheritdoc cref="ScheduleState.IgnoresTick"/>
+    public bool IgnoresTick { get; init; }
 
     /// <summary>Whether ticks that come during a run are skipped.</summary>
     public bool SkipWhileRunning { get; init; }
@@ -68,8 +60,8 @@ internal sealed record SchedulePlan(
     /// <summary>The limit of the delay that is added to a tick's start.</summary>
     public long Jitter { get; init; }
 
-    /// <summary>Evaluates another expression and time zone. It returns null if this machine cannot.</summary>
-    public Func<string, string, Func<long, long?>?>? Parse { get; init; }
+    /// <summary>Evaluates another expression and time zone.</summary>
+    public ScheduleParser? Parse { get; init; }
 
     /// <summary>Returns the local time of an instant in the zone with this id, counted like Unix time.</summary>
     public Func<string, long, long> ToLocal { get; init; } = (_, instant) => instant;
@@ -79,9 +71,6 @@ internal sealed record SchedulePlan(
 
     /// <summary><see cref="Since"/> by a clock that may have been set back.</summary>
     public long SinceAt(long now) => Math.Min(Since ?? now, now);
-
-    public long DelayAfter(int attempt) =>
-        Math.Max(RetryDelay, Math.Min(RetryDelay << Math.Min(attempt - 1, 22), MaxRetryDelay));
 
     /// <summary>The same on every replica. It ends before the following tick, so that ticks stay in order.</summary>
     public long JitterOf(long tick)
@@ -93,18 +82,24 @@ internal sealed record SchedulePlan(
     }
 
     /// <summary>The ticks of the stored schedule. If that cannot be evaluated, only its next tick is known.</summary>
-    public TickSequence TicksOf(ScheduleState state)
-    {
-        var nextAfter =
-            ScheduleChange.IsNeeded(this, state) ? Parse?.Invoke(state.Expression, state.TimeZone) : NextAfter;
-        return new TickSequence(nextAfter ?? (after => state.Next > after ? state.Next : null)).With(state.Backlog);
-    }
+    public TickSequence TicksOf(ScheduleState state) =>
+        (TicksOf(state.Expression, state.TimeZone) ?? new(after => state.Next > after ? state.Next : null)).With(state.Backlog);
+
+    /// <inheritdoc cref="ScheduleParser"/>
+    public TickSequence? TicksOf(string expression, string timeZone) =>
+        expression == Expression && timeZone == TimeZone ? new(NextAfter) : Parse?.Invoke(expression, timeZone);
+
+    /// <summary>The ticks that may still start.</summary>
+    public TickSequence RunnableTicksOf(ScheduleState state) => TicksOf(state).Without(Pauses.Of(state));
 }
 
-/// <summary>The numbers are those of the library's public <c>MissedTicks</c>.</summary>
+/// <summary>The first numbers are those of the library's public <c>MissedTicks</c>.</summary>
 internal enum MissedPolicy
 {
     Latest,
     All,
     None,
+
+    /// <summary>The latest missed tick runs, and those within <see cref="OwedTicks.CatchUpTime"/>.</summary>
+    Recent,
 }

@@ -33,6 +33,14 @@ internal sealed record ScheduleState(
 
     // An earlier version ignores the fields that it lacks, and drops them when it writes. So no tick is lost without them.
 
+    /// <summary>No tick before this instant was owed. Null in the records of earlier versions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long? CreatedAt { get; init; }
+
+    /// <summary>Whether the job is atomic, and its code does not get the tick. Each run then serves the present period.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IgnoresTick { get; init; }
+
     /// <summary>The job set in whose catalog an operator announces a change.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Set { get; init; }
@@ -105,9 +113,14 @@ internal sealed record ScheduleState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<RerunState>? Reruns { get; init; }
 
-    /// <summary>See <see cref="Schedules.FailedTicks"/>. The newest is first.</summary>
+    /// <summary>See <see cref="FailedTicks"/>. The oldest is first, and no two overlap.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public IReadOnlyList<long>? FailedTicks { get; init; }
+    public IReadOnlyList<FailedRange>? FailedRanges { get; init; }
+
+    /// <summary>Null except in the stored form: see <see cref="FailedTicksFormat"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonPropertyName("failedTicks")]
+    public IReadOnlyList<long>? SingleFailedTicks { get; init; }
 
     /// <summary>Rises with each pause and resumption: see <see cref="RestoredRecord"/>. It begins at 0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -134,6 +147,14 @@ internal sealed record ScheduleState(
 
     [JsonIgnore]
     public RunState? Last => Runs.Count > 0 ? Runs[0] : null;
+
+    [JsonIgnore]
+    public ScheduleText Schedule => new(Expression, TimeZone);
+
+    /// <summary>Whether a requested range has a tick that can start. A pause holds it back, and so do ten retries that wait.</summary>
+    [JsonIgnore]
+    public bool HasOpenRange =>
+        FailedRanges?.Any(range => range.IsWaiting) == true && !IsPaused && !(Reruns?.Count >= RunRequests.MaxReruns);
 
     /// <summary>The tick that stands for a period which a change has dropped, until a planned tick starts or it is run.</summary>
     /// <remarks>A tick in a pause would not have run anyway.</remarks>
@@ -163,6 +184,7 @@ internal sealed record ScheduleState(
         get
         {
             if (RetryAt is not null) return IsRetryPaused ? null : RetryAt;
+            if (HasOpenRange) return Last?.Ended ?? Last?.Started ?? Cursor;
             long? tick = IsPaused ? null : Next + NextDelay;
             return Reruns is null ? tick : OpenReruns.Select(rerun => (long?)rerun.DueAt).Append(tick).Min();
         }
@@ -198,6 +220,7 @@ internal sealed record ScheduleState(
             PauseVersion = PauseVersion,
             SharedPause = SharedPause,
             EarlyTicks = EarlyTicks,
+            CreatedAt = CreatedAt,
             IsRemoved = true,
             RemovedAt = RemovedAt,
             IsForgotten = true,
@@ -219,8 +242,10 @@ internal sealed record ScheduleState(
     /// Whether this is the rerun of an older tick, whose result says nothing about the job's last one.
     /// </summary>
     public bool IsBackfill(RunState run) =>
-        run.IsRerun && run.Tick < Runs.FirstOrDefault(other => !other.IsRerun
-        && other.Status != RunStatus.Running)?.Tick;
+        run.IsRerun && run.Tick < Runs.FirstOrDefault(other => other is { IsRerun: false, Status: not RunStatus.Running })?.Tick;
+
+    /// <summary>Whether it is a planned run of a job that has since got the schedule <c>@never</c>.</summary>
+    public bool IsSwitchedOff(RunState run) => Next is null && Change is not null && !run.IsManual;
 
     /// <summary>Keeps only the runs that a <see cref="JobVerdict"/> depends on, for a reader of thousands of records.</summary>
     public ScheduleState WithNewestRuns()

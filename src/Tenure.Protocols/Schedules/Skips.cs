@@ -45,13 +45,13 @@ internal static class Skips
         return state with { SkipCounts = counts };
     }
 
-    /// <summary>Takes back the skip that stood for a dropped period, so that no operator runs it.</summary>
-    public static ScheduleState Withdraw(ScheduleState state, long tick)
+    /// <summary>Takes back a skip whose ticks are made up for, so that no operator runs them.</summary>
+    public static ScheduleState Withdraw(ScheduleState state, SkippedRange? skip)
     {
-        if (state.SkippedRanges?.FirstOrDefault(range => range.First == tick && range.Count == 1) is not { } dropped) return state;
+        if (skip is null) return state;
         Dictionary<SkipReason, long> counts = state.SkipCounts?.ToDictionary() ?? [];
-        counts[dropped.Reason] = Math.Max(0, state.CountSkipped(dropped.Reason) - 1);
-        SkippedRange[] others = [.. state.SkippedRanges.Where(range => range != dropped)];
+        counts[skip.Reason] = Math.Max(0, state.CountSkipped(skip.Reason) - skip.Count);
+        SkippedRange[] others = [.. state.SkippedRanges!.Where(range => range != skip)];
         return state with { SkipCounts = counts, SkippedRanges = others.Length > 0 ? others : null };
     }
 }

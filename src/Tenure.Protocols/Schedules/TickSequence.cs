@@ -1,5 +1,8 @@
 namespace Tenure.Protocols.Schedules;
 
+/// <summary>Evaluates a stored schedule. It returns null if this machine cannot.</summary>
+internal delegate TickSequence? ScheduleParser(string expression, string timeZone);
+
 /// <summary>The ticks of a schedule. Each interval excludes its start and includes its end.</summary>
 /// <param name="NextAfter">Returns the first tick after an instant, or null if none comes.</param>
 internal sealed record TickSequence(Func<long, long?> NextAfter)
@@ -15,6 +18,15 @@ internal sealed record TickSequence(Func<long, long?> NextAfter)
             yield return tick.Value;
             tick = NextAfter(tick.Value);
         }
+    }
+
+    /// <summary>Beyond <see cref="SchedulePlan.MaxCounted"/>, the further ticks are taken to be as frequent as the counted ones.</summary>
+    public long Count(long after, long upTo)
+    {
+        long[] counted = [.. Between(after, upTo)];
+        if (counted.Length < SchedulePlan.MaxCounted) return counted.Length;
+        double intervals = (double)(Latest(after, upTo) - counted[0]) * (counted.Length - 1) / (counted[^1] - counted[0]);
+        return 1 + (long)Math.Round(intervals);
     }
 
     /// <summary>Each side jumps to the other's next tick, so the rarer schedule decides the cost.</summary>

@@ -50,7 +50,7 @@ internal sealed class AttemptChecker(RecordWorld world, ScheduleScenario job, Ru
     private void CheckListed(ScheduleState state, long tick)
     {
         world.Reach("missed retry dropped");
-        if (state.FailedTicks?.Contains(tick) != true)
+        if (FailedTicks.Find(state, tick) is null)
             world.Report("lost-tick", $"tick {ScheduleScenario.Format(tick)} loses its retry, and is not listed as failed");
     }
 

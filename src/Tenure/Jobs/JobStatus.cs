@@ -7,6 +7,8 @@ namespace Tenure;
 /// <summary>A job as its record shows it. It is the same on every replica.</summary>
 public sealed class JobStatus
 {
+    private const int MaxFailedTicks = 1000;
+
     internal JobStatus(JobSnapshot job)
     {
         Snapshot = job;
@@ -52,10 +54,23 @@ public sealed class JobStatus
     public IReadOnlyList<JobSkip> Skips => [.. (State.SkippedRanges ?? []).Select(range => new JobSkip(range))];
 
     /// <summary>
-    /// The last 100 ticks whose attempts have all failed, the newest first. A tick stays here until it succeeds after
-    /// <c>RunAgainAsync</c>, or until <see cref="ScheduledJob.DismissFailuresAsync"/>.
+    /// All ticks that have failed, or that an atomic job has missed, the newest range first. A tick stays here until it succeeds in a
+    /// rerun, or until <c>DismissFailuresAsync</c>.
     /// </summary>
-    public IReadOnlyList<DateTimeOffset> FailedTicks => [.. (State.FailedTicks ?? []).Select(DateTimeOffset.FromUnixTimeMilliseconds)];
+    public IReadOnlyList<FailedTickRange> FailedRanges => field ??=
+    [
+        .. new RangeFolding(State.Schedule, Timetable.TicksOf).Summarize(State.FailedRanges ?? [])
+            .Select(range => new FailedTickRange(range)).Reverse(),
+    ];
+
+    /// <summary>The number of ticks in <see cref="FailedRanges"/>.</summary>
+    public long FailedTickCount => Snapshot.FailedTickCount;
+
+    /// <summary>The newest 1,000 ticks of <see cref="FailedRanges"/>, the newest first.</summary>
+    public IReadOnlyList<DateTimeOffset> FailedTicks => field ??=
+    [
+        .. (State.FailedRanges ?? []).Reverse().SelectMany(TicksIn).Take(MaxFailedTicks).Select(DateTimeOffset.FromUnixTimeMilliseconds),
+    ];
 
     /// <summary>
     /// The last 500 ticks whose commits the database has lost in a restore or a failover, the newest first. A tick stays here
@@ -99,9 +114,9 @@ public sealed class JobStatus
     /// <summary>Returns the ticks that the present pause has skipped so far. The record lists them only when it ends.</summary>
     internal SkippedRange? SkippedByPause(DateTimeOffset now)
     {
-        if (!IsPaused || Snapshot.HasTenants || Timetable.OfStored(Expression, TimeZone) is not { } ticks) return null;
+        if (!IsPaused || Snapshot.HasTenants || Timetable.TicksOf(Expression, TimeZone) is not { } ticks) return null;
         long began = Math.Max(State.Cursor, Pauses.Of(State).First(pause => pause.To is null).From);
-        return SkippedRange.Of(new(ticks.NextAfter), began, now.ToUnixTimeMilliseconds(), SkipReason.Paused);
+        return SkippedRange.Of(ticks, began, now.ToUnixTimeMilliseconds(), SkipReason.Paused);
     }
 
     /// <summary>Whether the schedule has this tick, or the last change has skipped it.</summary>
@@ -110,14 +125,13 @@ public sealed class JobStatus
         bool isSkipped = State.SkippedRanges?.Any(range => range.First <= instant && instant <= range.Last) == true;
         return Has(Expression, TimeZone) || (isSkipped && State.Change is { } last && Has(last.FormerExpression, last.FormerTimeZone));
 
-        bool Has(string expression, string timeZone) =>
-            Timetable.OfStored(expression, timeZone) is { } ticks && new TickSequence(ticks.NextAfter).Has(instant);
+        bool Has(string expression, string timeZone) => Timetable.TicksOf(expression, timeZone)?.Has(instant) == true;
     }
 
-    private TickSequence? Parse() =>
-        Timetable.OfStored(Expression, TimeZone) is { } ticks
-            ? new TickSequence(ticks.NextAfter).With(State.Backlog).Without(Pauses.Of(State))
-            : null;
+    private static IEnumerable<long> TicksIn(FailedRange range) =>
+        range.TicksBy(Timetable.TicksOf)?.NewestFirst(range.First - 1, range.Last) ?? new[] { range.Last, range.First }.Distinct();
+
+    private TickSequence? Parse() => Timetable.TicksOf(Expression, TimeZone)?.With(State.Backlog).Without(Pauses.Of(State));
 }
 
 /// <summary>One attempt of one tick.</summary>

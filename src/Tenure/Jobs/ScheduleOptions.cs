@@ -10,6 +10,8 @@ public sealed class ScheduleOptions : IOptionTable
     internal const int MaxAttempts = 1000;
     internal const int MaxHistory = HistoryPage.MaxLength;
 
+    internal static readonly TimeSpan UsualRetryDelay = TimeSpan.FromSeconds(10);
+
     private const int UsualAttempts = 3;
 
     /// <summary>
@@ -24,24 +26,24 @@ public sealed class ScheduleOptions : IOptionTable
 
     /// <summary>
     /// What happens to ticks that could not start within a minute, or within two leases or Consul's takeover if that is longer.
-    /// Unless you set it, an atomic job that takes its tick runs the newest 500, and other jobs the latest. An atomic job then lists
-    /// the rest as failed.
+    /// Unless you set it, an atomic job that takes its tick runs the latest and those of the last hour, and other jobs the latest. An
+    /// atomic job then lists the rest as failed.
     /// </summary>
     public MissedTicks? Missed { get; set; }
 
     /// <summary>
-    /// How often a tick may start. The default is 3, and for a planned tick that keeps failing up to 12, within
-    /// four hours and before the next tick. With more than 1, a tick that has failed or was
-    /// interrupted starts again, on whichever replica leads, before any later tick. Make the job idempotent then.
-    /// Up to ten interruptions by a planned stop then use no attempt.
+    /// How often a tick may start. The default is 3. With more than 1, a tick that has failed or was interrupted starts again, on
+    /// whichever replica leads, before any later tick. Make the job idempotent then. Up to ten interruptions by a planned stop then
+    /// use no attempt.
     /// </summary>
     public int? Attempts { get; set; }
 
     /// <summary>
-    /// The delay after a tick's first failed attempt; by default ten seconds. It doubles with each further attempt, up to
-    /// an hour. An interrupted attempt is repeated without a delay.
+    /// The delay after a tick's first failed attempt. It doubles with each further attempt, up to an hour. Unless you set it, it is
+    /// ten seconds, and the third attempt of a planned tick waits five minutes, but starts before the next tick. An interrupted
+    /// attempt is repeated without a delay.
     /// </summary>
-    public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(10);
+    public TimeSpan? RetryDelay { get; set; }
 
     /// <summary>Whether a failed tick gets no further attempt once the next tick is due; by default false.</summary>
     public bool RetryUntilNextTick { get; set; }
@@ -127,21 +129,21 @@ public sealed class ScheduleOptions : IOptionTable
             ticks.Expression,
             ticks.TimeZone,
             ticks.NextAfter,
-            (MissedPolicy)(Missed ?? (IsAtomic && TakesTick ? MissedTicks.All : MissedTicks.Latest)),
+            (MissedPolicy?)Missed ?? (IsAtomic && TakesTick ? MissedPolicy.Recent : MissedPolicy.Latest),
             (long)ScheduleRunner.GraceOf(candidate).TotalMilliseconds,
             AttemptsInUse,
-            (long)RetryDelay.TotalMilliseconds)
+            (long)(RetryDelay ?? UsualRetryDelay).TotalMilliseconds)
         {
             RetryUntilNextTick = RetryUntilNextTick,
-            ExtendsRetries = Attempts is null && Missed != MissedTicks.None,
+            WaitsOutOutages = RetryDelay is null,
             IsAtomic = IsAtomic,
             OwesTicks = IsAtomic && Missed is null or MissedTicks.All,
-            LimitsCatchUp = Missed is null,
+            IgnoresTick = IsAtomic && !TakesTick && Missed != MissedTicks.All,
             SkipWhileRunning = SkipWhileRunning,
             IsCrashPlanned = candidate.Options.IsInDevelopment,
             Timeout = (long?)Timeout?.TotalMilliseconds,
             Jitter = (long)Jitter.TotalMilliseconds,
-            Parse = (expression, zone) => Timetable.OfStored(expression, zone)?.NextAfter,
+            Parse = Timetable.TicksOf,
             ToLocal = (id, instant) => instant + (TimeZones.OfRecord(id) is { } zone ? ZoneFile.OffsetsOf(zone)(instant) : 0),
         };
     }

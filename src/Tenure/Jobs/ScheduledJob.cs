@@ -22,6 +22,7 @@ public sealed class ScheduledJob
     private readonly JobSet? _set;
     private readonly JobVersion? _expected;
     private readonly bool _isWhole;
+    private readonly bool _allowsRepeats;
 
     /// <summary>Opens the job of an election. It sends nothing yet, and needs no campaign.</summary>
     /// <param name="election">The job's election.</param>
@@ -48,10 +49,10 @@ public sealed class ScheduledJob
         _set = set;
     }
 
-    private ScheduledJob(ScheduledJob job, JobVersion? expected, bool isWhole)
+    private ScheduledJob(ScheduledJob job, JobVersion? expected, bool isWhole, bool allowsRepeats = false)
     {
         (Name, _owner, _clock, _set) = (job.Name, job._owner, job._clock, job._set);
-        (_expected, _isWhole) = (expected, isWhole);
+        (_expected, _isWhole, _allowsRepeats) = (expected, isWhole, allowsRepeats || job._allowsRepeats);
     }
 
     private delegate string? Check(JobVersion expected, ScheduleState state);
@@ -105,6 +106,11 @@ public sealed class ScheduledJob
         return new(this, expected, _isWhole);
     }
 
+    /// <summary>
+    /// Returns this job with actions that also run ticks whose work may have been done already, and so can give a period a second effect.
+    /// </summary>
+    public ScheduledJob AllowRepeats() => new(this, _expected, _isWhole, allowsRepeats: true);
+
     /// <summary>Returns the next tick and the last runs, or null if the job is not stored yet, or was removed.</summary>
     public async Task<JobStatus?> GetStatusAsync(CancellationToken cancellationToken = default)
     {
@@ -146,7 +152,9 @@ public sealed class ScheduledJob
     /// Requests another run of a past tick, with its own time and new attempts, also if the job is paused. It does not
     /// wait for the run. If the tick still waits for a retry, that starts instead.
     /// </summary>
-    /// <exception cref="LeaderElectionException">It is not a past tick of this job, or ten others already wait.</exception>
+    /// <exception cref="LeaderElectionException">
+    /// It is not a past tick of this job, ten others already wait, or it needs <see cref="AllowRepeats"/>.
+    /// </exception>
     public async Task RunAgainAsync(DateTimeOffset tick, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
@@ -160,12 +168,36 @@ public sealed class ScheduledJob
         {
             // This call may be the first to store the job.
             bool isTick = isKnown || new JobStatus(JobSnapshot.Of(Name, state)).HasTick(instant);
-            if (RunRequests.RerunProblem(state, instant, isTick) is not { } problem)
-                return RunRequests.RunAgain(state, instant, Now);
-            throw new LeaderElectionException(
-                $"Job '{Name}': cannot run {Tick.Format(tick)} again: {problem}", isTransient: false);
+            string? problem = RunRequests.RerunProblem(state, instant, isTick, Timetable.TicksOf)
+                ?? (!_allowsRepeats && RepeatedEffects.IsPossible(state, instant) ? RunText.InDoubt : null);
+            if (problem is not null)
+                throw new LeaderElectionException($"Job '{Name}': cannot run {Tick.Format(tick)} again: {problem}", isTransient: false);
+            if (RunRequests.PresentTick(state) != instant)
+                state = RepeatedEffects.Prepare(state, instant, _allowsRepeats, Timetable.TicksOf);
+            return RunRequests.RunAgain(state, instant, Now);
         }
     }
+
+    /// <summary>
+    /// Requests another run of each failed tick in a range of time, the oldest first. They take turns with the planned ticks, and a pause
+    /// holds them back. It does not wait for the runs. Ticks that are <see cref="FailedTickRange.IsInDoubt"/> stay listed.
+    /// </summary>
+    /// <param name="from">The earliest tick; by default the oldest.</param>
+    /// <param name="to">The latest tick; by default the newest.</param>
+    /// <param name="cancellationToken">Ends the requests.</param>
+    /// <returns>How many ticks this call has requested.</returns>
+    /// <exception cref="LeaderElectionException">The range has failed ticks, and none of them can run.</exception>
+    public Task<long> RunFailedTicksAsync(
+        DateTimeOffset? from = null, DateTimeOffset? to = null, CancellationToken cancellationToken = default) =>
+        RequestAsync(RangeRequests.Request, SpanOf(from, to), cancellationToken);
+
+    /// <summary>
+    /// Requests a run of each tick that was skipped by a pause within a range of time. They are listed as failed until they have succeeded.
+    /// </summary>
+    /// <inheritdoc cref="RunFailedTicksAsync"/>
+    public Task<long> RunPausedTicksAsync(
+        DateTimeOffset? from = null, DateTimeOffset? to = null, CancellationToken cancellationToken = default) =>
+        RequestAsync(RangeRequests.RequestPaused, SpanOf(from, to), cancellationToken);
 
     /// <summary>
     /// Cancels the present run, or else the retry or rerun that waits. Its tick gets no further attempt, and later ticks
@@ -197,11 +229,21 @@ public sealed class ScheduledJob
     /// Empties <see cref="JobStatus.FailedTicks"/> and <see cref="JobStatus.LostTicks"/>, and ends the health check's report of the
     /// failures so far. The history stays. After <see cref="IfUnchanged"/>, later failures stay too.
     /// </summary>
-    public Task DismissFailuresAsync(CancellationToken cancellationToken = default) => ChangeAsync(
-        state => _expected?.Dismiss(state) ?? FailedTicks.Dismiss(state),
-        (seen, state) => seen.CheckDismissal(state),
-        _expected is null ? ActionTraces.OfDismissal : (_, after) => _expected.CheckDismissal(after) is null ? false : null,
-        cancellationToken);
+    public Task DismissFailuresAsync(CancellationToken cancellationToken = default) => DismissFailuresAsync(null, null, cancellationToken);
+
+    /// <summary>Takes the failed and the lost ticks in a range of time off their lists. They stay undone.</summary>
+    /// <param name="from">The earliest tick; null for the oldest.</param>
+    /// <param name="to">The latest tick; null for the newest.</param>
+    /// <param name="cancellationToken">Ends the requests.</param>
+    public Task DismissFailuresAsync(DateTimeOffset? from, DateTimeOffset? to, CancellationToken cancellationToken = default)
+    {
+        TickSpan span = SpanOf(from, to);
+        return ChangeAsync(
+            state => _expected?.Dismiss(state, span, Timetable.TicksOf) ?? FailedTicks.Dismiss(state, span, Timetable.TicksOf),
+            (seen, state) => seen.CheckDismissal(state),
+            _expected is null ? ActionTraces.OfDismissal(span) : (_, after) => _expected.CheckDismissal(after) is null ? false : null,
+            cancellationToken);
+    }
 
     /// <summary>
     /// Suspends the planned ticks and all retries on all replicas, also over restarts. A run in progress goes on. The pause of a whole
@@ -274,6 +316,26 @@ public sealed class ScheduledJob
 
     /// <summary>For a caller that knows the name to be that of a job with tenants.</summary>
     internal ScheduledJob AsWhole() => new(this, _expected, isWhole: true);
+
+    private static TickSpan SpanOf(DateTimeOffset? from, DateTimeOffset? to) => from > to
+        ? throw new ArgumentException("The range of ticks ends before it begins.", nameof(to))
+        : new(from?.ToUnixTimeMilliseconds() ?? 0, to?.ToUnixTimeMilliseconds() ?? long.MaxValue);
+
+    private async Task<long> RequestAsync(
+        Func<ScheduleState, TickSpan, bool, ScheduleParser, RequestedTicks> request, TickSpan span, CancellationToken cancellationToken)
+    {
+        long requested = 0;
+        await ChangeAsync(Request, (seen, state) => seen.CheckDismissal(state), ActionTraces.OfRange(span), cancellationToken);
+        return requested;
+
+        ScheduleState Request(ScheduleState state)
+        {
+            RequestedTicks result = request(state, span, _allowsRepeats, Timetable.TicksOf);
+            requested = result.Requested;
+            if (requested == 0 && RunText.OmissionOf(result) is { } omission) throw Refusal($"can run none of these ticks: {omission}");
+            return result.State;
+        }
+    }
 
     private static string? CheckSettings(JobVersion seen, ScheduleState state) => seen.CheckSettings(state);
 

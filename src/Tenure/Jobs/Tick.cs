@@ -46,6 +46,9 @@ public sealed record Tick
     /// </summary>
     public string Id => $"{Job}/{Format(Time)}";
 
+    /// <inheritdoc cref="OwedTicks.UndoneBefore"/>
+    internal long? UndoneBefore { get; init; }
+
     /// <summary>The attempt that has passed this object to its job.</summary>
     internal TickAttempt? Running { get; set; }
 

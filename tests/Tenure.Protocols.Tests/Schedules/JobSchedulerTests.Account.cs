@@ -237,7 +237,7 @@ public sealed partial class JobSchedulerTests
         Work(Leader(), takeover * Minute);
 
         _started.ShouldBe(isRetried ? [(Hour, 2)] : []);
-        _record.FailedTicks.ShouldBe(isRetried ? null : [Hour]);
+        FailedHours.ShouldBe(isRetried ? [] : [1]);
     }
 
     [Theory]

@@ -2,40 +2,56 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Protocols.Tests.Schedules;
 
-// The defaults of AddTenure: catching up, and retries beyond the third attempt.
+// The defaults of AddTenure: catching up, and the wait before the third attempt.
 public sealed partial class JobSchedulerTests
 {
     private const long Day = TimeSpan.MillisecondsPerDay;
 
-    private static SchedulePlan CatchingUp =>
-        Every(Hour) with { Missed = MissedPolicy.All, IsAtomic = true, OwesTicks = true, LimitsCatchUp = true };
+    private static SchedulePlan CatchingUp => Atomic(Hour);
 
-    private IEnumerable<long> FailedHours => (_record!.FailedTicks ?? []).Select(tick => tick / Hour).Reverse();
+    private IEnumerable<long> FailedHours => Failed.Select(tick => tick / Hour);
+
+    private IEnumerable<long> Failed => (_record!.FailedRanges ?? [])
+        .SelectMany(range => range.TicksBy(_plan.TicksOf)?.Between(range.First - 1, range.Last) ?? [range.First]);
 
     [Theory]
-    [InlineData(14, 0, 0)]
-    [InlineData(500, 0, 0)]
-    [InlineData(501, 1, 1)]
-    [InlineData(620, 120, 100)]
-    public void A_job_that_catches_up_runs_the_newest_500_ticks_and_lists_the_earlier_ones(int hours, int skipped, int listed)
+    [InlineData(24 * 60, 30 * 24 * 60, 1)]
+    [InlineData(60, 620 * 60, 1)]
+    [InlineData(5, 620 * 60, 12)]
+    [InlineData(5, 50, 4)]
+    public void A_job_catches_up_on_the_latest_tick_and_those_of_the_last_hour_and_lists_the_others(int minutes, int until, int started)
     {
-        Create(CatchingUp);
+        long interval = minutes * Minute;
+        Create(Atomic(interval));
+        long[] due = [.. new TickSequence(_plan.NextAfter).Between(30 * Minute, until * Minute)];
 
-        Work(Leader(), (hours * Hour) + (30 * Minute));
+        Work(Leader(), (until + 2) * Minute);
 
-        StartedHours.ShouldBe(Hours(skipped + 1, hours - skipped));
-        FailedHours.ShouldBe(Hours(skipped - listed + 1, listed));
-        _record!.Skipped.ShouldBe(skipped);
+        _started.Select(run => run.Tick).ShouldBe(due.TakeLast(started));
+        Failed.ShouldBe(due.SkipLast(started));
+        FailedTicks.CountIn(_record).ShouldBe(due.Length - started);
     }
 
     [Fact]
     public void Catching_up_has_no_limit_if_the_user_has_chosen_it()
     {
-        Create(CatchingUp with { LimitsCatchUp = false });
+        Create(CatchingUp with { Missed = MissedPolicy.All });
 
         Work(Leader(), (620 * Hour) + Minute);
 
         StartedHours.ShouldBe(Hours(1, 620));
+    }
+
+    [Fact]
+    public void A_schedule_that_changes_after_a_year_off_lists_each_tick_of_the_former_one()
+    {
+        Create(Atomic(1000));
+
+        _plan = Atomic(Hour);
+        Work(Leader(), (365 * Day) + (30 * Minute) + 500);
+
+        FailedTicks.CountIn(_record).ShouldBe((365 * Day / 1000) - _started.Count);
+        _record!.FailedRanges!.ShouldAllBe(range => !range.IsInDoubt);
     }
 
     [Fact]
@@ -56,7 +72,7 @@ public sealed partial class JobSchedulerTests
         Create(Every(Hour));
         Work(Leader(), 270 * Minute);
 
-        _plan = CatchingUp;
+        _plan = CatchingUp with { Missed = MissedPolicy.All };
         Work(Leader(), 390 * Minute);
 
         StartedHours.ShouldBe([4, 5, 6]);
@@ -66,6 +82,7 @@ public sealed partial class JobSchedulerTests
     [Theory]
     [InlineData((int)MissedPolicy.All, false, new long[] { 5, 6 }, new long[0])]
     [InlineData((int)MissedPolicy.All, true, new long[] { 5, 6 }, new long[0])]
+    [InlineData((int)MissedPolicy.Recent, true, new long[] { 6 }, new long[] { 5 })]
     [InlineData((int)MissedPolicy.Latest, false, new long[] { 6 }, new long[] { 5 })]
     public void The_ticks_that_a_restore_has_undone_wait_for_an_operator(int policy, bool isListed, long[] started, long[] failed)
     {
@@ -92,70 +109,76 @@ public sealed partial class JobSchedulerTests
     }
 
     [Theory]
-    [InlineData(24 * 60, 10, 12)]
-    [InlineData(24 * 60, 0, 12)]
-    [InlineData(24 * 60, 3600, 5)]
-    [InlineData(60, 10, 9)]
-    [InlineData(1, 10, 3)]
-    public void Retries_go_on_until_the_next_tick_for_some_hours_at_most(int minutes, int delaySeconds, int attempts)
+    [InlineData(24 * 60 * 60, 3, new[] { 0, 10, 310 })]
+    [InlineData(5 * 60, 3, new[] { 0, 10, 290 })]
+    [InlineData(60, 3, new[] { 0, 10, 50 })]
+    [InlineData(15, 3, new[] { 0, 10, 10 })]
+    [InlineData(24 * 60 * 60, 5, new[] { 0, 10, 310, 610, 910 })]
+    public void The_third_attempt_waits_five_minutes_but_starts_before_the_next_tick(int seconds, int attempts, int[] starts)
     {
-        long tick = Day;
-        JobScheduler leader = Retrying(minutes * Minute, delaySeconds * 1000);
+        JobScheduler leader = Retrying(seconds * 1000, retryDelay: null, attempts);
 
-        for (long now = tick; _record!.FailedTicks is null;)
-            now = Work(leader, now, RunStatus.Failed).ShouldBeOfType<ScheduleStep.Wait>().Until!.Value;
+        FailUntilListed(leader, Day);
 
-        _started.ShouldBe(Enumerable.Range(1, attempts).Select(attempt => (tick, attempt)));
-        _record.FailedTicks.ShouldBe([tick]);
-    }
-
-    [Fact]
-    public void A_further_retry_yields_to_a_tick_that_has_come_during_an_outage()
-    {
-        FailThreeTimes();
-
-        Work(Leader(), (2 * Day) + 1);
-
-        _started[3..].ShouldBe([(2 * Day, 1)]);
-        _record!.FailedTicks.ShouldBe([Day]);
+        _record!.Runs.Where(run => run.Tick == Day).Reverse().Select(run => (int)((run.Started - Day) / 1000)).ShouldBe(starts);
+        Failed.ShouldBe([Day]);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_further_attempt_is_repeated_after_a_deployment_but_not_after_a_crash(bool isStopped)
+    public void A_requested_run_and_a_chosen_delay_only_double_the_wait(bool isRequested)
     {
-        JobScheduler leader = FailThreeTimes();
-        long now = _record!.RetryAt!.Value;
-        Begin(leader, now);
-        _record = _record.WithLast(_record.Last! with { IsStopped = isStopped });
+        JobScheduler leader = Retrying(isRequested ? 2 * Day : Day, isRequested ? null : 10_000);
+        if (isRequested) _record = _record!.Request();
 
-        Work(Leader(), now + Minute);
+        FailUntilListed(leader, Day);
 
-        _record.Last!.Status.ShouldBe(isStopped ? RunStatus.Succeeded : RunStatus.Interrupted);
-        (_record.FailedTicks is null).ShouldBe(isStopped);
+        _record!.Runs.Select(run => run.Started - Day).ShouldBe([30_000, 10_000, 0]);
     }
 
     [Fact]
-    public void A_rerun_waits_for_one_further_attempt_and_not_for_hours()
+    public void A_rerun_does_not_wait_five_minutes_for_the_third_attempt_of_another_tick()
     {
-        JobScheduler leader = FailThreeTimes();
-        _record = RunRequests.RunAgain(_record!, tick: 0, Day + 31_000);
+        JobScheduler leader = FailTwice();
+        _record = RunRequests.RunAgain(_record!, tick: 0, Day + 11_000);
 
-        Work(leader, Day + 31_000, RunStatus.Failed);
+        Work(leader, Day + 11_000);
 
-        _started[3..].ShouldBe([(Day, 4), (0, 1)]);
+        _started[2..].ShouldBe([(Day, 3), (0, 1)]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_job_that_is_switched_off_gets_no_further_attempt_and_is_not_failing(bool isRunning)
+    {
+        JobScheduler leader = FailTwice();
+        SchedulePlan never = _plan with { Expression = "never", NextAfter = _ => null };
+        if (isRunning) _plan = _plan with { Attempts = 5 };
+        RunState? run = isRunning ? Begin(leader = Leader(), Day + (6 * Minute)) : null;
+
+        _record = JobScheduler.Adopt(never, _record!, Day + (6 * Minute));
+        if (run is not null) leader.Ended(run, RunStatus.Failed, error: null, Day + (6 * Minute));
+        if (run is not null) Step(leader, Day + (6 * Minute));
+        _plan = never;
+        Work(Leader(), Day + Hour, RunStatus.Failed).ShouldBe(new ScheduleStep.Wait(Until: null));
+
+        _started.Count.ShouldBe(2);
+        Failed.ShouldBe([Day]);
+        JobVerdict.Of(_record, Day + Hour, Minute).Problem.ShouldBeNull();
     }
 
     [Fact]
-    public void A_requested_run_gets_no_further_attempts()
+    public void After_an_outage_a_job_without_its_tick_runs_once_although_a_retry_waits()
     {
-        JobScheduler leader = Retrying(2 * Day, retryDelay: 0);
-        _record = _record!.Request();
+        FailTwice();
+        _plan = _plan with { IsAtomic = true, OwesTicks = true, IgnoresTick = true };
 
-        Work(leader, Day, RunStatus.Failed);
+        Work(Leader(), (3 * Day) + Hour);
 
-        _started.Count.ShouldBe(3);
+        _started[2..].ShouldBe([(3 * Day, 1)]);
+        Failed.ShouldBe([Day, 2 * Day]);
     }
 
     [Theory]
@@ -170,19 +193,27 @@ public sealed partial class JobSchedulerTests
 
     private static IEnumerable<long> Hours(int first, int count) => Enumerable.Range(first, count).Select(hour => (long)hour);
 
+    private static SchedulePlan Atomic(long interval) =>
+        Every(interval) with { Missed = MissedPolicy.Recent, IsAtomic = true, OwesTicks = true };
+
     /// <summary>The job's first tick is at the end of the first day.</summary>
-    private JobScheduler Retrying(long interval, long retryDelay)
+    private JobScheduler Retrying(long interval, long? retryDelay, int attempts = 3)
     {
-        _plan = Every(interval) with { Attempts = 3, RetryDelay = retryDelay, ExtendsRetries = true };
+        _plan = Every(interval) with { Attempts = attempts, RetryDelay = retryDelay ?? 10_000, WaitsOutOutages = retryDelay is null };
         JobScheduler leader = Leader();
         Work(leader, Day - 1);
         return leader;
     }
 
-    private JobScheduler FailThreeTimes()
+    private JobScheduler FailTwice()
     {
-        JobScheduler leader = Retrying(Day, retryDelay: 10_000);
-        foreach (long elapsed in new long[] { 0, 10_000, 30_000 }) Work(leader, Day + elapsed, RunStatus.Failed);
+        JobScheduler leader = Retrying(Day, retryDelay: null);
+        foreach (long elapsed in new long[] { 0, 10_000 }) Work(leader, Day + elapsed, RunStatus.Failed);
         return leader;
+    }
+
+    private void FailUntilListed(JobScheduler leader, long now)
+    {
+        while (_record!.FailedRanges is null) now = Work(leader, now, RunStatus.Failed).ShouldBeOfType<ScheduleStep.Wait>().Until!.Value;
     }
 }

@@ -44,7 +44,7 @@ public sealed partial class JobSchedulerTests
         for (int hour = 1; hour <= 10; hour++) _record = RunRequests.RunAgain(_record!, hour * Hour, 20 * Hour);
 
         RunRequests.RunAgain(_record!, Hour, 20 * Hour).ShouldBeSameAs(_record);
-        RunRequests.RerunProblem(_record!, 11 * Hour, isKnown: true).ShouldStartWith("10 ticks already wait");
+        RunRequests.RerunProblem(_record!, 11 * Hour, isKnown: true, _plan.TicksOf).ShouldStartWith("10 ticks already wait");
         Work(leader, 21 * Hour);
 
         _started.Select(run => run.Tick / Hour).ShouldBe([20, 1, 21, 2, 3, 4, 5, 6, 7, 8, 9, 10]);

@@ -119,7 +119,7 @@ public sealed partial class JobSchedulerTests
 
         ScheduleState restored = JobScheduler.Initial(_plan, _record! with { Cursor = Hour, Runs = [running] }, Hour + Minute);
 
-        restored.FailedTicks.ShouldBe([Hour]);
+        restored.FailedRanges.ShouldBe([new(Hour)]);
     }
 
     [Fact]
@@ -133,12 +133,12 @@ public sealed partial class JobSchedulerTests
         Attempt(4 * Hour, RunStatus.Failed);
         _record = RunRequests.Cancel(_record, 4 * Hour);
         Attempt(5 * Hour, RunStatus.Failed);
-        _record.FailedTicks.ShouldBe([2 * Hour]);
-        _record = _record with { FailedTicks = null };
+        FailedHours.ShouldBe([2]);
+        _record = _record with { FailedRanges = null };
 
         Work(Leader(), 5 * Hour);
 
-        _record.FailedTicks.ShouldBe([2 * Hour]);
+        FailedHours.ShouldBe([2]);
 
         void Attempt(long tick, params RunStatus[] results)
         {

@@ -58,7 +58,8 @@ public sealed partial class JobSchedulerTests
         Work(Leader(), 135 * Minute);
 
         _started.ShouldBe([(Hour, 1), (Hour, 2), (Hour, 3), (2 * Hour, 1)]);
-        _plan.DelayAfter(1000).ShouldBe(Hour);
+        RunState late = _record!.Last! with { Attempt = 999, Status = RunStatus.Failed };
+        Retries.At(_plan with { Attempts = 1000 }, _record, late).ShouldBe(late.Ended + Hour);
     }
 
     [Fact]
@@ -203,7 +204,7 @@ public sealed partial class JobSchedulerTests
         new($"{interval}", "UTC", after => ((after / interval) + 1) * interval,
             MissedPolicy.Latest, Minute, Attempts: 1, RetryDelay: 0)
         {
-            Parse = (expression, _) => Every(long.Parse(expression)).NextAfter,
+            Parse = (expression, _) => expression == "never" ? new(_ => null) : new(Every(long.Parse(expression)).NextAfter),
         };
 
     private JobScheduler Create(SchedulePlan plan)
@@ -243,7 +244,7 @@ public sealed partial class JobSchedulerTests
                     break;
                 case ScheduleStep.Run(RunState run):
                     _started.Add((run.Tick, run.Attempt));
-                    _started.Count.ShouldBeLessThan(1000);
+                    _started.Count.ShouldBeLessThan(10_000);
                     scheduler.Ended(run, result, error: null, now);
                     break;
                 case var other:

@@ -88,18 +88,22 @@ public sealed class ScheduleFormatTests
         accepted.ShouldBeInRange(100, 2500);
     }
 
-    [Fact]
-    public void The_longest_record_fits_into_128_KiB()
+    /// <summary>JSON takes six bytes for a letter outside ASCII.</summary>
+    [Theory]
+    [InlineData('ä', RangeFolding.MaxSingles, false)]
+    [InlineData('a', RangeFolding.MaxSize, true)]
+    public void The_longest_record_fits_into_128_KiB(char letter, int failed, bool hasFlags)
     {
         const long Max = ScheduleFormat.MaxInstant;
-        string text = new('ä', ScheduleFormat.MaxTextLength);
+        string text = new(letter, ScheduleFormat.MaxTextLength);
         ScheduleState state = Read(Format1, out _)!;
         RunState run = state.Last! with { Runner = text + text, Error = text, IsCancelled = true, SkipsUntil = Max };
         run = run with { Tick = Max, Started = Max, Ended = Max, IsStopped = true, IsDismissed = true };
+        FailedRange flags = new(0) { IsInDoubt = hasFlags, IsRequested = hasFlags, AllowsRepeats = hasFlags };
         state = state with
         {
             TimeZone = text,
-            FailedTicks = [.. Enumerable.Repeat(Max, FailedTicks.MaxCount)],
+            FailedRanges = [.. Enumerable.Range(0, failed).Select(index => flags with { First = Max + index })],
             Set = run.Runner,
             Name = run.Runner,
             Rival = new(text, text, run.Runner, run.Runner, Max, IsAcknowledged: false),

@@ -141,7 +141,7 @@ public sealed class LostResponseTests : IAsyncLifetime, IDisposable
 
         await Job.DismissFailuresAsync();
 
-        (await StatusAsync()).State.FailedTicks.ShouldBe([_started[1].Tick]);
+        (await StatusAsync()).State.FailedRanges.ShouldBe([new(_started[1].Tick)]);
     }
 
     [Fact]

@@ -69,7 +69,7 @@ public sealed class OutputLimitTests
         for (int start = 1; start <= 4; start++)
         {
             RunState run = Failed with { Started = start, Runner = new('ä', 512), Error = new('ä', 256) };
-            page = page.With(buffer.ToEntry(run, thrown), Job with { FailedTicks = [1] })!;
+            page = page.With(buffer.ToEntry(run, thrown), Job with { FailedRanges = [new(1)] })!;
         }
 
         page.Write().Length.ShouldBeLessThanOrEqualTo(OutputPage.MaxSize);
@@ -84,7 +84,7 @@ public sealed class OutputLimitTests
         OutputBuffer buffer = new(TimeProvider.System);
 
         OutputPage page = runs.Aggregate(
-            OutputPage.Empty, (stored, run) => stored.With(buffer.ToEntry(run, null), Job with { Runs = runs, FailedTicks = [1] })!);
+            OutputPage.Empty, (stored, run) => stored.With(buffer.ToEntry(run, null), Job with { Runs = runs, FailedRanges = [new(1)] })!);
 
         page.Entries.Select(entry => entry.Run.Tick).ShouldBe([9, 8, 7, 6, 5, 1]);
     }

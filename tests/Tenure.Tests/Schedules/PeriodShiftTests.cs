@@ -100,7 +100,7 @@ public sealed class PeriodShiftTests
 
         state.DroppedTick.ShouldBe(At("03-10T02:00"));
         state.CountSkipped(SkipReason.ScheduleChanged).ShouldBe(1);
-        RunRequests.RerunProblem(state, At("03-10T02:00"), isKnown: false).ShouldBeNull();
+        RunRequests.RerunProblem(state, At("03-10T02:00"), isKnown: false, Timetable.TicksOf).ShouldBeNull();
     }
 
     [Theory]
@@ -124,7 +124,7 @@ public sealed class PeriodShiftTests
         foreach (string schedule in new[] { "30 1 * * *", "@never" })
             state = JobScheduler.Adopt(Plan(schedule) with { Set = "shop", Since = At("03-10T01:00") }, state, At("03-10T02:30"));
 
-        RunRequests.RerunProblem(state, At("03-10T02:00"), isKnown: false).ShouldBeNull();
+        RunRequests.RerunProblem(state, At("03-10T02:00"), isKnown: false, Timetable.TicksOf).ShouldBeNull();
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class PeriodShiftTests
         (ScheduleState state, List<long> started) = RunAtomic("0 2 * * *", At("03-10T02:30"), changes);
 
         started.Select(tick => Text(tick)[..5]).ShouldBe(["03-11", "03-12"]);
-        state.FailedTicks.ShouldBeNull();
+        state.FailedRanges.ShouldBeNull();
     }
 
     [Theory]
@@ -208,7 +208,7 @@ public sealed class PeriodShiftTests
     {
         (ScheduleState state, List<long> started) = RunAtomic("0 5 * * *", At("03-10T00:00"), changes);
 
-        (state.FailedTicks ?? []).Select(Text).ShouldBe(failed is null ? [] : [failed]);
+        (state.FailedRanges ?? []).Select(range => Text(range.First)).ShouldBe(failed is null ? [] : [failed]);
         started.Count.ShouldBe(failed is null ? 3 : 2);
     }
 
@@ -225,7 +225,7 @@ public sealed class PeriodShiftTests
 
         ScheduleState state = JobScheduler.Adopt(plan, AfterLastTick("0 2 * * *", At("03-07T12:00")), At($"03-10T{end}"));
 
-        state.FailedTicks!.Select(Text).ShouldBe(failed.Split(' '));
+        state.FailedRanges!.Reverse().Select(range => Text(range.First)).ShouldBe(failed.Split(' '));
     }
 
     private static (ScheduleState State, List<long> Started) RunAtomic(string schedule, long from, string changes)

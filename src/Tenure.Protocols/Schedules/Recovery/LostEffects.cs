@@ -110,7 +110,7 @@ internal static class LostEffects
         state with { Commits = marks.Take(MaxMarks).ToArray() is [_, ..] kept ? kept : null };
 
     private static bool HasRun(ScheduleState state, long tick) =>
-        state.FailedTicks?.Contains(tick) != true && state.SkippedRanges?.Any(range => range.First <= tick && tick <= range.Last) != true;
+        FailedTicks.Find(state, tick) is null && state.SkippedRanges?.Any(range => range.First <= tick && tick <= range.Last) != true;
 
     /// <summary>One more than the record keeps shows that the list is incomplete.</summary>
     private static IEnumerable<long> Newest(TickSequence ticks, long after, long upTo) => ticks.NewestFirst(after, upTo).Take(MaxTicks + 1);

@@ -63,14 +63,16 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
 
         if (before.RetryAt is not null && state.RetryAt is null) RetryDropped(last);
         foreach (RerunState retry in (before.Reruns ?? []).Where(rerun => rerun.Attempt > 1 && !RunRequests.IsQueued(state, rerun.Tick)))
-            _log.RetryDropped(_job, RunText.Instant(retry.Tick), "the retry of its rerun was missed or cancelled");
+            _log.RetryDropped(_job, RunText.Instant(retry.Tick), "the retry of its rerun was missed or cancelled, or could repeat an effect");
     }
 
     /// <summary>The run's tick no longer waits for its retry.</summary>
     public void RetryDropped(RunState last)
     {
         string reason = last.IsCancelled ? "an operator has cancelled it"
-            : (plan.RetryUntilNextTick || plan.ExtendsRetries) && last.Status == RunStatus.Failed ? "the job goes on with its next tick"
+            : plan.NextAfter(last.Tick) is null ? "the job has no schedule any more"
+            : plan.Missed != MissedPolicy.None || (plan.RetryUntilNextTick && last.Status == RunStatus.Failed)
+                ? "the job goes on with its next tick"
             : $"its retry was missed, and {nameof(ScheduleOptions.Missed)} is {nameof(MissedTicks.None)}";
         _log.RetryDropped(_job, RunText.Instant(last.Tick), reason);
     }

@@ -43,6 +43,10 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
     public static Timetable? OfStored(string expression, string timeZone) =>
         TimeZones.OfRecord(timeZone) is { } zone ? Parse(expression, zone, out _) : null;
 
+    /// <inheritdoc cref="ScheduleParser"/>
+    public static TickSequence? TicksOf(string expression, string timeZone) =>
+        OfStored(expression, timeZone) is { } ticks ? new(ticks.NextAfter) : null;
+
     /// <summary>Returns null if the expression breaks a rule. The problem is then a sentence without its full stop.</summary>
     public static Timetable? Parse(string? expression, TimeZoneInfo zone, out string problem)
     {

@@ -31,7 +31,7 @@ internal sealed class JobHistory(ILeaderElection election)
         OutputPage output = await _output.ReadOrEmptyAsync(cancellationToken);
         IEnumerable<HistoryEntry> olderFailures = output.Entries.Select(entry => entry.Run)
             .Select(run => run.Status == RunStatus.Running ? run with { Status = RunStatus.Interrupted } : run)
-            .Where(run => job.FailedTicks?.Contains(run.Tick) == true)
+            .Where(run => FailedTicks.Find(job, run.Tick) is not null)
             .Where(run => entries.All(entry => entry.Run.Started >= run.Started && !entry.Run.IsSameRun(run)))
             .Select(run => stored.Find(entry => entry.Run.IsSameRun(run)) ?? new HistoryEntry(run));
         return [.. entries.Concat(olderFailures).Select(ToRun)];

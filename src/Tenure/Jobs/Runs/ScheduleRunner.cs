@@ -257,7 +257,11 @@ internal sealed class ScheduleRunner
         CancellationToken stop)
     {
         RunState run = seen.State!.Last!;
-        Tick tick = Tick.Of(_election.Name, run) with { ScheduleName = ScheduleName };
+        Tick tick = Tick.Of(_election.Name, run) with
+        {
+            ScheduleName = ScheduleName,
+            UndoneBefore = OwedTicks.UndoneBefore(seen.State, run.Tick),
+        };
         bool isStopped = false;
         using TickRun tickRun = new(_election, leadership, stop) { IsCommand = RunsCommands };
         using RunWatch watch = new(_election, _record, seen);

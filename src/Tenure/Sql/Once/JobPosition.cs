@@ -52,6 +52,7 @@ internal sealed class JobPosition(FenceRow row)
         [
             .. ring.Without(dropped).Append(kept, recorded: next.Tick),
             .. early.Where(_ => keepsDone).Select(tick => (PositionTables.EarlyKind(tick), tick)),
+            .. new CommitGaps(rows).EndAt(next.Tick),
             (PositionTables.TickKind, next.Tick),
             (PositionTables.TransactionKind, next.IsPartial ? -id : id),
         ];

@@ -30,7 +30,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     private long _id;
     private FoundPosition _found;
 
-    /// <summary>The job's rows, if a rerun has read them before its transaction.</summary>
+    /// <summary>The job's rows, if the claim has read them before its transaction.</summary>
     private Dictionary<string, long>? _history;
 
     private bool _needsHistory;
@@ -167,7 +167,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
 
         // A locking read of all rows would also lock the gaps beside them, and delay the first ticks of other jobs until the commit.
         // ReadUncommitted locks no gaps, and the drivers leave it on the session, whose read could see half of another claim.
-        bool readsHistoryFirst = tick.IsRerun && !_positions.HasJoined && row.Table.Positions.ReadAllAfterLock is not null
+        bool needsRows = tick.IsRerun || FollowsGap(stored);
+        bool readsHistoryFirst = needsRows && !_positions.HasJoined && row.Table.Positions.ReadAllAfterLock is not null
             && transaction.IsolationLevel != IsolationLevel.ReadUncommitted;
         _needsHistory = readsHistoryFirst && !stored.IsCurrent(_history);
         if (_needsHistory) return Outcome.Conflict;
@@ -176,7 +177,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         // A position that an operator has deleted says nothing about the job's effects.
         _found = new FoundPosition(TransactionId.DatabaseOf(_id), stored.WasDeleted ? long.MaxValue : stored.Last);
         attempt?.OnPosition(_found);
-        TickEffect effect = await FindEffectAsync(transaction, stored, cancellationToken);
+        Dictionary<string, long>? rows = needsRows ? _history ?? await _positions.ReadAllAsync(transaction, cancellationToken) : null;
+        TickEffect effect = await FindEffectAsync(transaction, stored, rows, cancellationToken);
         bool isOvertaken = !tick.IsRerun && tick.IsCoveredBy(stored.Last);
         if (effect != TickEffect.Missing || isOvertaken) return Skip(effect, stored);
         ThrowIfCannotCommit();
@@ -184,8 +186,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
 
         // The rows are locked by now. A caller who catches a cancellation must not commit half of a claim.
         bool isStored = tick.IsCoveredBy(stored.Last)
-            ? await TryStoreRerunAsync(transaction, stored, CancellationToken.None)
-            : await TryAdvanceAsync(transaction, stored, CancellationToken.None);
+            ? await TryStoreRerunAsync(transaction, stored, new(rows!), CancellationToken.None)
+            : await TryAdvanceAsync(transaction, stored, FollowsGap(stored) ? new(rows!) : null, CancellationToken.None);
         if (!isStored) return Outcome.Conflict;
         _ofRun?.TryAdd(_id);
         CheckedTransaction.Find(row.Connection, transaction)?.Claim = this;
@@ -226,19 +228,20 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     }
 
     private async Task<TickEffect> FindEffectAsync(
-        DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
+        DbTransaction transaction, Stored stored, Dictionary<string, long>? rows, CancellationToken cancellationToken)
     {
-        Dictionary<string, long>? rows = _history;
-        if (tick.IsRerun) rows ??= await _positions.ReadAllAsync(transaction, cancellationToken);
-        if (rows?.ContainsKey(PositionTables.EarlyKind(_time)) == true) return TickEffect.Whole;
+        if (tick.IsRerun && rows!.ContainsKey(PositionTables.EarlyKind(_time))) return TickEffect.Whole;
         if (!tick.IsCoveredBy(stored.Last)) return TickEffect.Missing;
         if (stored.Last == _time && stored.Position.IsPartial) return TickEffect.Partial;
         if (!NeedsOwnCommit(stored)) return TickEffect.Whole;
         rows ??= await _positions.ReadAllAsync(transaction, cancellationToken);
         TickEffect effect = CommitHistory.EffectOf(_time, stored.Position, stored.Commits.NewestFirst(rows));
         bool isConfirmedMissing = rows.TryGetValue(PositionTables.MissingKind, out long missing) && missing == _time;
-        return isConfirmedMissing && effect == TickEffect.Unknown ? TickEffect.Missing : effect;
+        return effect == TickEffect.Unknown && (isConfirmedMissing || new CommitGaps(rows).Contains(_time)) ? TickEffect.Missing : effect;
     }
+
+    /// <summary>Whether this tick advances the position past one that may still be run.</summary>
+    private bool FollowsGap(Stored stored) => tick.UndoneBefore > stored.Last && !stored.WasDeleted;
 
     /// <summary>
     /// Whether only the commit history can show that the tick is done. A run would otherwise succeed without an effect. A caller
@@ -250,7 +253,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         return tick.IsRerun || (stored.Last != _time && (attempt is not null || isPositionAhead));
     }
 
-    private Task<bool> TryAdvanceAsync(DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
+    private Task<bool> TryAdvanceAsync(DbTransaction transaction, Stored stored, CommitGaps? gaps, CancellationToken cancellationToken)
     {
         // A caller who commits the transaction also decides when the effect is whole.
         long id = row.OwnsTransaction ? -_id : _id;
@@ -258,17 +261,18 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         TickCommit? position = stored.WasDeleted ? null : stored.Position;
         TickCommit[] entries = CommitHistory.Advance(_time, position, stored.Commits.Recorded);
         Replacement[] replaced = [new(PositionTables.TickKind, stored.Last, _time), new(PositionTables.TransactionKind, stored.LastId, id)];
-        return TryStoreAsync(transaction, replaced, stored.Commits.Append(entries, _time), cancellationToken);
+        List<(string, long)> rows = [.. stored.Commits.Append(entries, _time), .. gaps?.Add(stored.Last, _time) ?? []];
+        return TryStoreAsync(transaction, replaced, rows, cancellationToken);
     }
 
-    private Task<bool> TryStoreRerunAsync(DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
+    private Task<bool> TryStoreRerunAsync(DbTransaction transaction, Stored stored, CommitGaps gaps, CancellationToken cancellationToken)
     {
         // The sign still belongs to the position's tick.
         long id = stored.Position.IsPartial ? -_id : _id;
         TickCommit whole = new(_time, CommitKind.Rerun);
         TickCommit begun = whole with { IsPartial = row.OwnsTransaction };
         _completion = (stored.Commits.NextKind, CommitRing.Encode(begun), CommitRing.Encode(whole));
-        List<(string, long)> rows = stored.Commits.Append([begun], stored.Commits.Recorded);
+        List<(string, long)> rows = [.. stored.Commits.Append([begun], stored.Commits.Recorded), .. gaps.Fill(_time, tick.UndoneBefore)];
         // An operator's confirmation must not outlast the entry.
         rows.Add((PositionTables.MissingKind, CommitHistory.NoTick));
         return TryStoreAsync(transaction, [new(PositionTables.TransactionKind, stored.LastId, id)], rows, cancellationToken);

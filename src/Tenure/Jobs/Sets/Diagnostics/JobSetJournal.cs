@@ -84,7 +84,7 @@ internal static partial class JobSetLogMessages
 
     [LoggerMessage(348, LogLevel.Warning,
         "Job set '{Election}': job '{Job}' has left its source, so {Count} failed or waiting ticks stay undone; the oldest is {Tick}")]
-    public static partial void TicksAbandoned(this ILogger logger, string election, string job, int count, string tick);
+    public static partial void TicksAbandoned(this ILogger logger, string election, string job, long count, string tick);
 
     [LoggerMessage(349, LogLevel.Warning,
         "Job set '{Election}': job '{Job}' has left its source during a run, so its tick {Tick} gets no further attempt")]

@@ -20,9 +20,9 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         dispatcher.GetJobs().Where(job => job.Definition is { ScheduleName: null, Plan: not null }).Select(SnapshotOf);
 
     /// <summary>Returns the number for each time series. A set that has stopped no longer knows it.</summary>
-    public IEnumerable<KeyValuePair<string, int>> CountFailedTicks() => dispatcher.GetJobs()
+    public IEnumerable<KeyValuePair<string, long>> CountFailedTicks() => dispatcher.GetJobs()
         .Where(job => job.State is not null && dispatcher.StoppedSince is null)
-        .AggregateBy(job => JobInstruments.SeriesOf(job.Name, job.Definition.ScheduleName), 0, (sum, job) => sum + FailedTicksOf(job));
+        .AggregateBy(job => JobInstruments.SeriesOf(job.Name, job.Definition.ScheduleName), 0L, (sum, job) => sum + FailedTicksOf(job));
 
     /// <summary>Returns the problems of a job that only a replica which runs it can know.</summary>
     public JobFinding[] OwnFindingsOf(TrackedJob job)
@@ -52,7 +52,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
 
         int running = jobs.Count(RunsHere);
         int unread = jobs.Count(job => job is { State: null, Definition.Plan: not null });
-        int failedTicks = jobs.Sum(FailedTicksOf);
+        long failedTicks = jobs.Sum(FailedTicksOf);
         string failedJobs = Summarize([.. jobs.Where(job => FailedTicksOf(job) > 0).Select(job => (job.Name, $"{FailedTicksOf(job)}"))]);
         List<string> details = [];
         if (failedTicks > 0) details.Add($"failed ticks to run again or dismiss: {failedTicks} ({failedJobs})");
@@ -66,11 +66,11 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         {
             Role = $"{jobs.Length} jobs, {running} running here",
             Details = details,
-            Data = [("jobs", jobs.Length), ("running", running), ("unread", unread), ("failedTicks", failedTicks)],
+            Data = [("jobs", jobs.Length), ("running", running), ("unread", unread), ("failedTicks", int.CreateSaturating(failedTicks))],
         };
     }
 
-    private static int FailedTicksOf(TrackedJob job) => job.State?.FailedTicks?.Count ?? 0;
+    private static long FailedTicksOf(TrackedJob job) => FailedTicks.CountIn(job.State);
 
     private static bool RunsHere(TrackedJob job) =>
         job.State is { Last.Status: RunStatus.Running } state && job.Visit?.Candidate?.Health.LastToken == state.Token;
@@ -96,7 +96,8 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
     /// </summary>
     private bool HasLateRequest(TrackedJob job)
     {
-        bool waits = job.State is { Last: not { Status: RunStatus.Running } } and ({ IsRequested: true } or { Reruns: not null });
+        bool waits = job.State is { Last: not { Status: RunStatus.Running } }
+            and ({ IsRequested: true } or { Reruns: not null } or { HasOpenRange: true });
         return waits && job.Visit?.Candidate is null && job.AsOf - dispatcher.DueAt(job.Name) > Grace && dispatcher.HasWaiting;
     }
 
@@ -107,7 +108,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         JobFinding[] own = OwnFindingsOf(job);
 
         // Each health check and each round of the alarm asks for all jobs, and most of them are idle and sound.
-        bool isSound = verdict.Problem is null && own is [] && job is { Known.Failure: null, State.FailedTicks: null or [] };
+        bool isSound = verdict.Problem is null && own is [] && job is { Known.Failure: null, State.FailedRanges: null };
         if (isSound && job.Visit?.Candidate is null) return [];
 
         IEnumerable<ElectionProblem> problems =

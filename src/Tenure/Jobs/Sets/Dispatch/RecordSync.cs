@@ -198,8 +198,8 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         // The removal could not count a run that was still in progress.
         if (Known.State is { IsRemoved: true, Last: { Status: RunStatus.Failed or RunStatus.Interrupted } last } ended && IsOwn(last))
             removed ??= ended;
-        if (removed is not null && FailedTicks.UndoneAtRemoval(removed, removedAt) is [var oldest, ..] undone)
-            Set.Context.Log.TicksAbandoned(Set.Name, job.Name, undone.Length, RunText.Instant(oldest));
+        if (removed is not null && FailedTicks.UndoneAtRemoval(removed, removedAt) is var (count, oldest))
+            Set.Context.Log.TicksAbandoned(Set.Name, job.Name, count, RunText.Instant(oldest));
 
         ScheduleState? Remove(Versioned<ScheduleState?> seen)
         {

@@ -1,0 +1,46 @@
+namespace Tenure.Protocols.Schedules;
+
+/// <summary>
+/// Finds the failed ticks of an atomic job whose period another run has served. The database knows only ticks, so it would give such a
+/// period a second effect.
+/// </summary>
+internal static class RepeatedEffects
+{
+    /// <summary>Puts those ticks in doubt that the last runs show to be served.</summary>
+    public static ScheduleState Mark(SchedulePlan plan, ScheduleState state)
+    {
+        if (!plan.IsAtomic || state.FailedRanges is null) return state;
+        TickSequence ticks = plan.TicksOf(state with { Backlog = null });
+        TickSequence? former = state.Change is { } change ? plan.TicksOf(change.FormerExpression, change.FormerTimeZone) : null;
+        foreach (RunState success in Successes(state))
+        {
+            // Planned ticks have a period each, and a requested one shares that of the planned tick before it.
+            long end = success.Ended ?? success.Started;
+            TickSpan period = plan.IgnoresTick
+                ? new(0, success.Started)
+                : new(ticks.Previous(success.Tick) ?? 0, Math.Min(end, (ticks.NextAfter(success.Tick) ?? long.MaxValue) - 1));
+            bool servesAll = plan.IgnoresTick || !IsPlanned(success.Tick);
+            state = FailedTicks.Change(state, period, plan.TicksOf, range =>
+                servesAll || (range.End is null && !IsPlanned(range.First)) ? range with { IsInDoubt = true } : range);
+        }
+
+        return state;
+
+        bool IsPlanned(long tick) => ticks.Has(tick) || former?.Has(tick) == true;
+    }
+
+    /// <summary>Whether a run of this tick, which need not be listed, could repeat an effect that the database does not refuse.</summary>
+    public static bool IsPossible(ScheduleState state, long tick) => FailedTicks.Find(state, tick) is { } listed
+        ? listed.IsInDoubt
+        : state.IgnoresTick && Successes(state).All(run => run.Tick != tick)
+            && (state.SucceededAt > tick || Successes(state).Any(run => run.Started >= tick));
+
+    /// <summary>Precedes the request of one rerun. Only a listed tick can be put in doubt while it waits, or keep the consent.</summary>
+    public static ScheduleState Prepare(ScheduleState state, long tick, bool allowsRepeats, ScheduleParser parse)
+    {
+        if (state.IgnoresTick && Successes(state).All(run => run.Tick != tick)) state = FailedTicks.Add(state, [tick], parse);
+        return allowsRepeats ? FailedTicks.Change(state, new(tick, tick), parse, range => range with { AllowsRepeats = true }) : state;
+    }
+
+    private static IEnumerable<RunState> Successes(ScheduleState state) => state.Runs.Where(run => run.Status == RunStatus.Succeeded);
+}
