@@ -94,6 +94,42 @@ public abstract partial class SqlFenceTests<TDatabase>
         await ShouldFailAsync(connection, Rerun(2), FenceProblem.UnknownTick);
     }
 
+    [SkippableFact]
+    public async Task The_gap_of_a_failed_tick_outlasts_the_commit_history_and_lets_no_tick_commit_twice()
+    {
+        await ProvisionAsync();
+        await using DbConnection connection = await database.OpenAsync();
+        await RunTicksAsync(connection, TickAt(1), After(4, TickAt(5)), TickAt(6), After(7, TickAt(8)), After(2, Rerun(3)));
+        await ForgetCommitsAsync();
+
+        await ShouldFailAsync(connection, Rerun(3), FenceProblem.UnknownTick);
+        (await RunTicksAsync(connection, After(4, Rerun(7)), After(2, Rerun(4)), Rerun(2))).ShouldBe([7, 4, 2]);
+
+        await ForgetCommitsAsync();
+        foreach (int day in Enumerable.Range(1, 7)) await ShouldFailAsync(connection, Rerun(day), FenceProblem.UnknownTick);
+
+        Tick After(int undone, Tick tick) => tick with { UndoneBefore = TickAt(undone).Time.ToUnixTimeMilliseconds() };
+
+        // Stands in for a thousand later commits.
+        Task ForgetCommitsAsync() =>
+            connection.ExecuteAsync("DELETE FROM tenure_fence_position WHERE scope = @Scope AND kind LIKE 'ledger.%'", new { Scope });
+    }
+
+    [SkippableFact]
+    public async Task A_repair_after_a_wrong_clock_ends_the_gap_in_which_later_ticks_commit()
+    {
+        SqlFence fence = await ProvisionAsync();
+        await using DbConnection connection = await database.OpenAsync();
+        long now = TickAt(3).Time.ToUnixTimeMilliseconds();
+        await RunTicksAsync(connection, TickAt(1), TickAt(9) with { UndoneBefore = now });
+
+        await fence.PositionOf(connection, Scope).RewindAsync(() => now, keepsDone: true, CancellationToken.None);
+        await RunTicksAsync(connection, TickAt(4), TickAt(5));
+        await connection.ExecuteAsync("DELETE FROM tenure_fence_position WHERE scope = @Scope AND kind LIKE 'ledger.%'", new { Scope });
+
+        await ShouldFailAsync(connection, Rerun(4), FenceProblem.UnknownTick);
+    }
+
     protected Tick Rerun(int day, int year = 2020) => TickAt(day, year) with { IsRerun = true };
 
     /// <summary>Returns the days of the ticks whose work ran.</summary>

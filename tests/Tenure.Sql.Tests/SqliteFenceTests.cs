@@ -25,6 +25,24 @@ public sealed class SqliteFenceTests(SqliteDatabase database) : SqlFenceTests<Sq
         Tick At(int minute) => new(Scope, DateTimeOffset.UnixEpoch.AddMinutes(minute)) { IsRerun = true };
     }
 
+    [Fact]
+    public async Task A_listed_range_runs_whole_however_many_commits_follow_it()
+    {
+        await ProvisionAsync();
+        await using DbConnection connection = await Database.OpenAsync();
+        await connection.ExecuteAsync("PRAGMA synchronous = OFF");
+        await RunTicksAsync(connection, At(0), At(1101) with { UndoneBefore = At(1100).Time.ToUnixTimeMilliseconds() });
+        Tick[] listed = [.. Enumerable.Range(1, 1100).Select(minute => At(minute) with { IsRerun = true })];
+
+        (await RunTicksAsync(connection, listed)).Count.ShouldBe(1100);
+
+        await ShouldFailAsync(connection, listed[0], FenceProblem.UnknownTick);
+        string rows = $"SELECT count(*) FROM tenure_fence_position WHERE scope = '{Scope}'";
+        (await connection.ExecuteScalarAsync<int>(rows)).ShouldBe(1030);
+
+        Tick At(int minute) => new(Scope, DateTimeOffset.UnixEpoch.AddMinutes(minute));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -299,10 +299,9 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep.Write StartRerun(ScheduleState state, RerunState rerun, long now)
     {
         state = RangeRequests.Take(RunRequests.WithoutRerun(state, rerun.Tick), rerun.Tick, plan.TicksOf);
-        bool isMissed = rerun.Attempt > 1 && plan.Missed == MissedPolicy.None && Math.Max(rerun.DueAt, rerun.Since) <= now - plan.Grace;
 
         // Another run may have served its period since the request.
-        if (isMissed || FailedTicks.Find(state, rerun.Tick) is { NeedsConsent: true })
+        if (Retries.IsDropped(plan, rerun, now) || FailedTicks.Find(state, rerun.Tick) is { NeedsConsent: true })
             return Write(FailedTicks.Add(state, [rerun.Tick], plan.TicksOf), now);
 
         RunState run = NewRun(rerun.Tick, now) with

@@ -25,7 +25,7 @@ internal static class Retries
     public static bool IsDropped(SchedulePlan plan, ScheduleState state, long now)
     {
         RunState last = state.Last!;
-        bool isLate = last.EndedBy is { } ended && Math.Max(state.RetryAt!.Value, ended) <= now - plan.Grace;
+        bool isLate = last.EndedBy is { } ended && IsLate(plan, Math.Max(state.RetryAt!.Value, ended), now);
 
         // After an outage, the retry and the tick that is due would both serve the present period.
         bool isOvertaken = plan.IgnoresTick && plan.RunnableTicksOf(state).NextAfter(state.Cursor) <= now;
@@ -33,9 +33,15 @@ internal static class Retries
             || state.IsSwitchedOff(last) || IsSuperseded(plan, state, last, now);
     }
 
+    /// <summary>Whether the retry of a rerun is given up.</summary>
+    public static bool IsDropped(SchedulePlan plan, RerunState rerun, long now) =>
+        rerun.Attempt > 1 && plan.Missed == MissedPolicy.None && IsLate(plan, Math.Max(rerun.DueAt, rerun.Since), now);
+
     /// <summary>Whether the next attempt waits for longer than <see cref="SchedulePlan.RetryDelay"/> asks for.</summary>
     public static bool WaitsOutOutage(SchedulePlan plan, RunState failed) =>
         plan.WaitsOutOutages && failed is { UsedAttempts: >= 2, IsManual: false };
+
+    private static bool IsLate(SchedulePlan plan, long due, long now) => due <= now - plan.Grace;
 
     /// <summary>An operator who has requested a run waits for its result, so that gets only the doubling delay.</summary>
     private static long DelayAfter(SchedulePlan plan, ScheduleState state, RunState failed)

@@ -38,7 +38,8 @@ internal static class ScheduleFormat
         : [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(FailedTicksFormat.ToStored(state), ScheduleJson.Default.ScheduleState)];
 
     /// <summary>Returns null if the content cannot be used. The problem then continues a sentence about the record.</summary>
-    public static ScheduleState? Read(ReadOnlySpan<byte> content, out string problem)
+    /// <remarks>A reader that writes the record must pass a parser: see <see cref="FailedTicksFormat"/>.</remarks>
+    public static ScheduleState? Read(ReadOnlySpan<byte> content, out string problem, ScheduleParser? parse = null)
     {
         if (content.StartsWith(AliasFormat))
         {
@@ -52,7 +53,7 @@ internal static class ScheduleFormat
             : "is damaged, and was not changed; restore it, or delete it to count the ticks from now";
         ScheduleState? state = ScheduleJson.Read(content, ThisFormat, ScheduleJson.Default.ScheduleState);
         if (state is not null) state = FromStored(state);
-        state = state is not null && IsValid(state) ? FailedTicksFormat.FromStored(state) : null;
+        state = state is not null && IsValid(state) ? FailedTicksFormat.FromStored(state, parse) : null;
         return state is not null && HasValidFailures(state) ? state : null;
     }
 

@@ -11,7 +11,7 @@ internal sealed class ScheduleDocument(ILeaderElection election, string key = Sc
 
     protected override ScheduleState? Parse(ReadOnlySpan<byte> content)
     {
-        ScheduleState state = ScheduleFormat.Read(content, out string problem)
+        ScheduleState state = ScheduleFormat.Read(content, out string problem, Timetable.TicksOf)
             ?? throw new LeaderElectionException($"Job '{election.Name}': {Name} {problem}", isTransient: false) { IsDamage = true };
         // A record cannot be deleted, so a pointer to itself stands for a free name.
         return state.AliasOf == election.Name ? null : state;

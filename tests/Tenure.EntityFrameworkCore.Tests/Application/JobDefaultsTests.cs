@@ -23,7 +23,7 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
     [SkippableTheory]
     [InlineData("bill")]
     [InlineData("bill:north")]
-    public async Task An_atomic_job_that_takes_its_tick_bills_each_day_of_an_outage_in_order(string job)
+    public async Task An_atomic_job_that_takes_its_tick_bills_the_last_day_of_an_outage_and_lists_the_others(string job)
     {
         NewDatabase database = await server.NewDatabaseAsync();
         await DeployAndStopAsync(database, job, Add);
@@ -32,9 +32,15 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
         await using Replica replica = await StartAsync(database, Add);
 
         JobStatus status = await WaitForSuccessAsync(replica, job, At(day: 15, hour: 2));
-        (await database.ReadAsync()).ShouldBe(Enumerable.Range(2, 14).Select(day => $"{day}"));
-        status.FailedTicks.ShouldBeEmpty();
+        (await database.ReadAsync()).ShouldBe(["15"]);
+        status.FailedRanges.Select(range => (range.First.Day, range.Last.Day, range.Count)).ShouldBe([(2, 14, 13)]);
+        await WaitForHealthAsync(replica, HealthStatus.Degraded, "13 ticks since 2026-03-02T02:00:00Z are undone");
+
+        ScheduledJob bill = replica.Services.GetRequiredService<JobSet>().GetJob(job);
+        await bill.DismissFailuresAsync(from: null, to: At(day: 10, hour: 12));
+        (await bill.RunFailedTicksAsync()).ShouldBe(4);
         await WaitForHealthAsync(replica, HealthStatus.Healthy);
+        (await database.ReadAsync()).ShouldBe(["15", "11", "12", "13", "14"]);
 
         void Add(TenureBuilder shop) => _ = job == "bill"
             ? shop.AddAtomicJob<Clerk>("bill", "0 2 * * *", BillAsync)
@@ -54,7 +60,11 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
         await using Replica replica = await StartAsync(database, Add);
 
         (await WaitForSuccessAsync(replica, "bill", At(day: 4, hour: 2))).FailedTicks.Count.ShouldBe(listed);
+        await Should.ThrowAsync<LeaderElectionException>(replica.Job("bill").RunAgainAsync(At(day: 3, hour: 2)));
         (await database.ReadAsync()).ShouldBe(["fee"]);
+        await replica.Job("bill").AllowRepeats().RunAgainAsync(At(day: 3, hour: 2));
+        await WaitForSuccessAsync(replica, "bill", At(day: 3, hour: 2));
+        (await database.ReadAsync()).ShouldBe(["fee", "fee"]);
 
         void Add(TenureBuilder shop) => shop.AddAtomicJob<Clerk>("bill", "0 2 * * *", (clerk, _) => clerk.WriteAsync("fee"), options =>
         {
@@ -106,22 +116,55 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
     }
 
     [SkippableFact]
+    public async Task A_day_that_was_repaired_with_a_requested_run_is_not_billed_again()
+    {
+        NewDatabase database = await server.NewDatabaseAsync();
+        await using Replica replica = await StartAsync(database, shop => shop.AddAtomicJob<Clerk>(
+            "bill",
+            "0 2 * * *",
+            (clerk, tick, token) => tick.IsManual ? BillAsync(clerk, tick, token) : throw new IOException("no paper"),
+            options => options.Attempts = 1));
+        await WaitForAsync(replica, "bill", _ => true);
+        _clock.SetUtcNow(At(day: 2, hour: 9));
+        await WaitForAsync(replica, "bill", status => status.FailedTickCount == 1);
+
+        await replica.Job("bill").RunNowAsync();
+        await WaitForSuccessAsync(replica, "bill", At(day: 2, hour: 9));
+
+        await WaitForHealthAsync(replica, HealthStatus.Degraded, "other runs may have done their work");
+        await Should.ThrowAsync<LeaderElectionException>(replica.Job("bill").RunAgainAsync(At(day: 2, hour: 2)));
+        (await Should.ThrowAsync<LeaderElectionException>(replica.Job("bill").RunFailedTicksAsync())).Message.ShouldContain("AllowRepeats");
+        (await database.ReadAsync()).ShouldBe(["2"]);
+    }
+
+    [SkippableFact]
+    public async Task A_new_job_that_moves_its_day_owes_nothing_for_the_time_before_it_existed()
+    {
+        NewDatabase database = await server.NewDatabaseAsync();
+        await DeployAndStopAsync(database, "bill", shop => shop.AddAtomicJob<Clerk>("bill", "0 0 15 * *", BillAsync));
+
+        await using Replica replica = await StartAsync(database, shop => shop.AddAtomicJob<Clerk>("bill", "0 0 1 * *", BillAsync));
+
+        (await WaitForAsync(replica, "bill", status => status.Expression == "0 0 1 * *")).FailedTicks.ShouldBeEmpty();
+    }
+
+    [SkippableFact]
     public async Task A_job_outlasts_a_fault_of_some_minutes_and_is_reported_meanwhile()
     {
         NewDatabase database = await server.NewDatabaseAsync();
         await using Replica replica = await StartAsync(database, shop => shop.AddJob<Clerk>(
             "mail",
             "0 2 * * *",
-            (clerk, tick, _) => tick.Attempt <= 5 ? throw new IOException("no server") : clerk.WriteAsync("sent"),
+            (clerk, tick, _) => tick.Attempt <= 2 ? throw new IOException("no server") : clerk.WriteAsync("sent"),
             Bind));
         await WaitForAsync(replica, "mail", _ => true);
         _clock.SetUtcNow(At(day: 2, hour: 2));
 
-        for (int attempt = 1; attempt <= 5; attempt++)
+        for (int attempt = 1; attempt <= 2; attempt++)
         {
             await WaitForAsync(replica, "mail", job => job.Runs is [{ Result: RunResult.Failed }, ..] && job.Runs.Count == attempt);
-            if (attempt == 3) await WaitForReportAsync(replica, "'mail': the job is failing");
-            _clock.Advance(TimeSpan.FromSeconds(5 << attempt));
+            if (attempt == 2) await WaitForReportAsync(replica, "'mail': the job is failing");
+            _clock.Advance(TimeSpan.FromSeconds(attempt == 1 ? 10 : 300));
         }
 
         (await WaitForSuccessAsync(replica, "mail", At(day: 2, hour: 2))).FailedTicks.ShouldBeEmpty();

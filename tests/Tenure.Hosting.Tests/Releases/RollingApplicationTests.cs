@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace Tenure.Hosting.Tests;
 
 /// <summary>Replicas of the previous release and of this version share an application of <c>AddTenure</c>.</summary>
@@ -54,6 +56,34 @@ public sealed class RollingApplicationTests
             await EachJobRunsAgainAsync(database);
             await office.LastingWorkRunsOnAsync(generation);
             await office.ReserveLeadsAsync();
+        }
+    }
+
+    [SkippableTheory]
+    [MemberData(nameof(Kinds))]
+    public async Task A_rollback_keeps_more_failed_ticks_than_the_previous_release_can_list(string kind)
+    {
+        FakeTimeProvider clock = new(new DateTimeOffset(2026, 3, 1, 0, 30, 0, TimeSpan.Zero));
+        await using ShopDatabase database = await ShopDatabase.StartAsync(kind);
+        await using OfficeDeployment office = new(database, "@hourly", clock);
+        await office.StartAsync("old", Previous.Value);
+        await office.AllJobsAsync("old", "is active");
+        await office.StopAsync("old");
+
+        await RunOneTickAsync("new", typeof(OfficeService), afterHours: 130, effects: 1);
+        await RunOneTickAsync("rollback", Previous.Value, afterHours: 1, effects: 2);
+        IHost host = await office.StartAsync("newer", typeof(OfficeService));
+        (await host.Services.GetRequiredService<JobSet>().GetJob("billing").RunFailedTicksAsync()).ShouldBe(129);
+
+        await Eventually.IsTrueAsync("all hours are billed", async _ => (await database.EffectsAsync("billing")).Count == 131);
+        (await database.EffectsAsync("billing")).Select(effect => effect.Tick).ShouldBeUnique();
+
+        async Task RunOneTickAsync(string replica, Type version, int afterHours, int effects)
+        {
+            clock.Advance(TimeSpan.FromHours(afterHours));
+            await office.StartAsync(replica, version);
+            await Eventually.IsTrueAsync("a tick has run", async _ => (await database.EffectsAsync("billing")).Count == effects);
+            await office.StopAsync(replica);
         }
     }
 

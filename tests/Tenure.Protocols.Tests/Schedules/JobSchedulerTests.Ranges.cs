@@ -168,17 +168,21 @@ public sealed partial class JobSchedulerTests
 
     /// <summary>The previous release drops the field of the ranges, and the oldest single tick for each new one.</summary>
     [Theory]
-    [InlineData(100, false)]
-    [InlineData(300, true)]
-    public void A_write_of_the_previous_release_drops_no_tick(int hours, bool isInDoubt)
+    [InlineData(100, "nothing", false)]
+    [InlineData(300, "nothing", false)]
+    [InlineData(300, "a further failure", true)]
+    [InlineData(300, "a gap", true)]
+    public void A_write_of_the_previous_release_drops_no_tick(int hours, string trouble, bool isInDoubt)
     {
         FailHours(1, hours);
+        if (trouble == "a gap") _record = FailedTicks.Dismiss(_record!, new(7 * Hour, 7 * Hour), _plan.TicksOf);
         JsonObject stored = JsonNode.Parse(ScheduleFormat.Write(_record!).AsSpan("schedule 1\n".Length))!.AsObject();
         stored.Remove("failedRanges");
-        stored["failedTicks"]!.AsArray().Count.ShouldBe(100);
+        JsonArray singles = stored["failedTicks"]!.AsArray();
+        singles.Count.ShouldBe(100);
+        if (trouble == "a further failure") singles[^1] = ++hours * Hour;
 
-        _record = ScheduleFormat.Read(Encoding.UTF8.GetBytes($"schedule 1\n{stored.ToJsonString()}"), out _);
-        Work(Leader(), hours * Hour);
+        _record = ScheduleFormat.Read(Encoding.UTF8.GetBytes($"schedule 1\n{stored.ToJsonString()}"), out _, _plan.TicksOf);
 
         FailedHours.ShouldBe(Hours(1, hours));
         _record!.FailedRanges![0].IsInDoubt.ShouldBe(isInDoubt);

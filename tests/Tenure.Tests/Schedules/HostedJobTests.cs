@@ -18,8 +18,8 @@ public sealed class HostedJobTests
         await replicas.AdvanceAsync(Hour * 1.5);
 
         JobStatus status = await replicas.StatusAsync();
-        status.Runs.Select(run => (run.Result, run.Error, run.Started.Second))
-            .ShouldBe([(RunResult.Succeeded, null, 30), (RunResult.Failed, "IOException", 10), (RunResult.Failed, "IOException", 0)]);
+        status.Runs.Select(run => (run.Result, run.Error, (int)(run.Started - run.Tick.Time).TotalSeconds))
+            .ShouldBe([(RunResult.Succeeded, null, 310), (RunResult.Failed, "IOException", 10), (RunResult.Failed, "IOException", 0)]);
         status.GetNextTicks().Take(2).Select(tick => tick.Hour).ShouldBe([2, 3]);
         await replicas.LogsAsync("succeeded");
         replicas.Log.Lines.Count(line => line is { Level: LogLevel.Error, Trace.Message: "customer 4711" }).ShouldBe(2);

@@ -90,8 +90,8 @@ public sealed class JobVerdictTests
 
         Verdict(waiting, 10 * Day + 2 * Minute).IsOverdue.ShouldBeFalse();
         Verdict(waiting, 10 * Day + 2 * Minute + 1).Lateness.ShouldBe(late);
-        Verdict(retrying, 10 * Day + Hour).Lateness.ShouldBe(late);
-        Verdict(retrying, 11 * Day).Lateness.ShouldBe(late);
+        Verdict(retrying, 10 * Day + Hour).Lateness.ShouldBe(late with { Cause = LatenessCause.LongRun });
+        Verdict(retrying, 11 * Day).Lateness.ShouldBe(late with { Cause = LatenessCause.LongRun });
         Verdict(waiting, 10 * Day + Hour).IsUnattended.ShouldBeFalse();
         Verdict(waiting, 11 * Day).Lateness.ShouldBe(late with { Cause = LatenessCause.Unknown });
         Verdict(waiting.Pause(now: 0).Resume(10 * Day + Hour), 10 * Day + Hour).IsOverdue.ShouldBeFalse();

@@ -66,10 +66,6 @@ internal static class FailedTicks
         return changed.SequenceEqual(parts) ? state : Store(state, changed, parse);
     }
 
-    /// <summary>Returns the entries within a span, split at its ends where that is possible.</summary>
-    public static IEnumerable<FailedRange> Within(ScheduleState state, TickSpan span, ScheduleParser parse) =>
-        Split(state with { FailedRanges = Split(state, span.From - 1, parse) }, span.To, parse).Where(span.Contains);
-
     /// <summary>The ticks that have started or wait, and have no final result.</summary>
     public static IEnumerable<long> Open(ScheduleState state) =>
         (state.Reruns ?? []).Select(rerun => rerun.Tick).Concat(RunRequests.PresentTick(state) is { } open ? [open] : []).Distinct();
@@ -85,17 +81,9 @@ internal static class FailedTicks
         return count == 0 ? null : (count, waiting.Concat((state.FailedRanges ?? []).Select(range => range.First)).Min());
     }
 
-    /// <summary>Restores what earlier versions do not store, as far as the last runs and the schedule show it.</summary>
+    /// <summary>Adds what the last runs show and earlier versions do not store. A record of version 0.1.535 lists no tick.</summary>
     public static ScheduleState Recover(SchedulePlan plan, ScheduleState state)
     {
-        if (state.FailedRanges?.FirstOrDefault(FailedTicksFormat.IsOutline) is { } outline && plan.TicksOf(state) is var ticks
-            && ticks.Has(outline.First) && ticks.Has(outline.Last))
-        {
-            FailedRange whole = outline.With(outline.First, outline.Last, ticks.Count(outline.First - 1, outline.Last), state.Schedule);
-            state = Change(state, new(outline.First, outline.Last), plan.TicksOf, _ => whole);
-        }
-
-        // A record of version 0.1.535 lists no tick.
         long? retried = state.RetryAt is null ? null : state.Last!.Tick;
         IEnumerable<long> failed = state.Runs
             .TakeWhile(run => !run.IsDismissed)

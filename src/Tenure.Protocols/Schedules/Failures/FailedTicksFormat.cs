@@ -3,15 +3,12 @@ namespace Tenure.Protocols.Schedules;
 /// <summary>
 /// How the failed ticks are stored beside version 0.1.1365, which keeps up to 100 single ticks, and drops the fields that it lacks. The
 /// newest single ticks therefore stay in its field. Of all other entries, it passes on the two ends, as counts of skipped ticks that
-/// it never reads. So its write can put ticks in doubt, but never drops them.
+/// it never reads. So its write can put those ticks in doubt, but never drops them.
 /// </summary>
 internal static class FailedTicksFormat
 {
     private const SkipReason FirstKey = SkipReason.Missed;
     private const SkipReason LastKey = SkipReason.RanEarly;
-
-    /// <summary>Whether only the ends of the entry have outlasted a write of that version.</summary>
-    public static bool IsOutline(FailedRange range) => range is { IsInDoubt: true, End: { Count: 2, Schedule: null } };
 
     public static ScheduleState ToStored(ScheduleState state)
     {
@@ -25,20 +22,20 @@ internal static class FailedTicksFormat
         };
         if (extended.Except(singles).ToArray() is not [var oldest, ..] hidden) return state;
         Dictionary<SkipReason, long> counts = state.SkipCounts?.ToDictionary() ?? [];
-        counts[FirstKey] = oldest.First;
-        counts[LastKey] = hidden[^1].Last;
+
+        // Ends in reverse order say that not every tick between them is certainly owed.
+        bool isWhole = hidden is [{ IsInDoubt: false }] && oldest.End?.Schedule == state.Schedule;
+        (counts[FirstKey], counts[LastKey]) = isWhole ? (oldest.First, oldest.Last) : (hidden[^1].Last, oldest.First);
         return state with { SkipCounts = counts };
     }
 
-    public static ScheduleState FromStored(ScheduleState state)
+    public static ScheduleState FromStored(ScheduleState state, ScheduleParser? parse)
     {
         IReadOnlyList<long> singles = state.SingleFailedTicks ?? [];
         IReadOnlyList<FailedRange> extended = state.FailedRanges ?? [];
         if (state.SkipCounts is { } counts && counts.TryGetValue(FirstKey, out long first) && counts.TryGetValue(LastKey, out long last))
         {
-            // A full list may have dropped its oldest ticks since.
-            if (singles.Count == RangeFolding.MaxSingles) last = Math.Max(last, singles.Min());
-            if (extended is []) extended = [new FailedRange(first) { IsInDoubt = true }.With(first, last, count: 2, schedule: null)];
+            if (extended is []) extended = [Rebuild(state, Math.Min(first, last), Math.Max(first, last), isWhole: first < last, parse)];
             Dictionary<SkipReason, long> others = counts.Where(count => count.Key is not (FirstKey or LastKey)).ToDictionary();
             state = state with { SkipCounts = others.Count > 0 ? others : null };
         }
@@ -47,5 +44,19 @@ internal static class FailedTicksFormat
         IEnumerable<long> plain = singles.Distinct().Where(tick => !extended.Any(range => range.Contains(tick)));
         FailedRange[] all = [.. extended.Concat(plain.Select(tick => new FailedRange(tick))).OrderBy(range => range.First)];
         return state with { SingleFailedTicks = null, FailedRanges = all };
+    }
+
+    private static FailedRange Rebuild(ScheduleState state, long first, long last, bool isWhole, ScheduleParser? parse)
+    {
+        // That version may have changed the schedule since, and a full list may have dropped its oldest ticks.
+        TickSequence? ticks = TicksWithBothEnds(state.Expression, state.TimeZone);
+        if (state.Change is { } change && TicksWithBothEnds(change.FormerExpression, change.FormerTimeZone) is not null) isWhole = false;
+        if (state.SingleFailedTicks is { Count: RangeFolding.MaxSingles } full && full.Min() > (ticks?.NextAfter(last) ?? last))
+            (last, isWhole) = (full.Min(), false);
+        FailedRange range = new(first) { IsInDoubt = !isWhole || ticks is null };
+        return range.With(first, last, ticks?.Count(first - 1, last) ?? 0, ticks is null ? null : state.Schedule);
+
+        TickSequence? TicksWithBothEnds(string expression, string timeZone) =>
+            parse?.Invoke(expression, timeZone) is { } found && found.Has(first) && found.Has(last) ? found : null;
     }
 }
