@@ -170,7 +170,8 @@ public sealed class JobTelemetryTests : IAsyncLifetime
         using TempFolder folder = new();
         _job.Work = (_, tick, _) => tick.Attempt == 1 ? throw new FormatException() : Task.CompletedTask;
         await _job.StartAsync(
-            options => (options.Attempts, options.RetryDelay) = (2, TimeSpan.Zero), builder => builder.Logging.AddTenureLedger(folder["ledger"]));
+            options => (options.Attempts, options.RetryDelay) = (2, TimeSpan.Zero),
+            builder => builder.Logging.AddTenureLedger(folder["ledger"]));
 
         await _job.RunAsync(FirstTick, RunResult.Succeeded);
         await Eventually.IsTrueAsync("the result is written", () => WrittenLedger.Names(folder["ledger"]).Contains("RunSucceeded"));

@@ -11,7 +11,7 @@ internal static class RangeRequests
         long from = span.From;
         foreach (long end in open.Where(span.Contains).Order().Select(tick => tick - 1).Append(span.To))
         {
-            state = FailedTicks.Change(state, new(from, end), parse, Ask);
+            state = FailedTicks.Change(state, new(from, end), parse, Mark);
             if (end < span.To) from = end + 2;
         }
 
@@ -20,7 +20,7 @@ internal static class RangeRequests
 
         bool CanRun(FailedRange range) => range.End is null || range.TicksBy(parse) is not null;
 
-        FailedRange Ask(FailedRange range)
+        FailedRange Mark(FailedRange range)
         {
             if (range.IsWaiting || !CanRun(range)) return range;
             if (range.IsInDoubt && !allowsRepeats)

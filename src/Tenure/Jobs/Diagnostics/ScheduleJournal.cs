@@ -63,7 +63,7 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
 
         if (before.RetryAt is not null && state.RetryAt is null) RetryDropped(last);
         foreach (RerunState retry in (before.Reruns ?? []).Where(rerun => rerun.Attempt > 1 && !RunRequests.IsQueued(state, rerun.Tick)))
-            _log.RetryDropped(_job, RunText.Instant(retry.Tick), "the retry of its rerun was missed or cancelled, or could repeat an effect");
+            _log.RetryDropped(_job, RunText.Instant(retry.Tick), "the retry of its rerun was missed, cancelled or put in doubt");
     }
 
     /// <summary>The run's tick no longer waits for its retry.</summary>

@@ -21,12 +21,12 @@ internal sealed class CommitGaps(Dictionary<string, long> rows)
         return [(StartOf(slot), after), (EndOf(slot), before)];
     }
 
-    /// <summary>Returns the rows that take a tick out of its gap. The part before it is kept only if a tick there is still undone.</summary>
+    /// <summary>Returns the rows that take a tick out of its gap. The part before it stays only if a tick there is undone.</summary>
     public IEnumerable<(string Kind, long Number)> Fill(long tick, long? undoneBefore) => Find(tick) is not { } slot ? []
         : undoneBefore > rows[StartOf(slot)] ? [(StartOf(slot), tick), .. Add(rows[StartOf(slot)], tick, slot)]
         : [(StartOf(slot), tick)];
 
-    /// <summary>Returns the rows that end all gaps at a position that has moved back, because later ticks will commit within them.</summary>
+    /// <summary>Returns the rows that end all gaps at a position that has moved back, because later ticks will commit there.</summary>
     public IEnumerable<(string Kind, long Number)> EndAt(long position) =>
         Enumerable.Range(0, Capacity).Select(EndOf).Where(kind => rows.GetValueOrDefault(kind) > position).Select(kind => (kind, position));
 
