@@ -154,7 +154,11 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     {
         long upTo = DueUpTo(state, plan.SinceAt(now) - plan.Grace);
         bool hasMissed = plan.TicksOf(state).NextAfter(Math.Max(state.Cursor, state.RemovedAt ?? 0)) <= upTo;
-        return hasMissed ? Skips.UpTo(plan, state, upTo, SkipReason.Removed) : state;
+        if (!hasMissed) return state;
+
+        // A tenant that has left was owed the ticks until then. An operator who removes a job gives them up.
+        if (!state.IsForgotten) state = OwedTicks.ListUpTo(plan, state, Math.Min(upTo, state.RemovedAt ?? 0));
+        return Skips.UpTo(plan, state, upTo, SkipReason.Removed);
     }
 
     private RunState WithStatus(RunState run, RunStatus status) =>

@@ -98,6 +98,21 @@ public sealed partial class JobSchedulerTests
         _record.Lost?.Ticks.ShouldBe([Hour, 2 * Hour, 3 * Hour, 4 * Hour]);
     }
 
+    [Theory]
+    [InlineData(false, new long[] { 1, 2 })]
+    [InlineData(true, new long[0])]
+    public void A_tenant_that_returns_is_owed_the_ticks_from_before_it_left(bool isForgotten, long[] listed)
+    {
+        Create(CatchingUp);
+        _record = _record!.Remove(150 * Minute);
+        if (isForgotten) _record = _record.Forget();
+
+        Work(Leader(), 390 * Minute);
+
+        StartedHours.ShouldBeEmpty();
+        FailedHours.ShouldBe(listed);
+    }
+
     [Fact]
     public void The_owed_ticks_of_a_lost_record_are_listed()
     {
