@@ -132,11 +132,11 @@ internal sealed class ApplicationSet
         ScheduleState? state = job.State is null ? null : SharedPause.Follow(job.State, whole?.Value);
         JobSnapshot known = JobSnapshot.Of(job.Id, state, _now, _grace) with { Set = Owner.Name, Source = source };
 
-        // A job whose code is gone would be overdue for ever.
-        bool isOrphan = _knowsAllCode && !CodeOf(known).Any();
+        // A job whose code is gone would be overdue for ever. One that waits for its schedule must show that cause.
+        bool ignoresLateness = (_knowsAllCode && !CodeOf(known).Any()) || _findings[job.Election].Any(found => found.IsInvalid);
         return known with
         {
-            Verdict = known.Verdict with { AsOf = job.AsOf, Leader = job.Leader, IgnoresLateness = isOrphan },
+            Verdict = known.Verdict with { AsOf = job.AsOf, Leader = job.Leader, IgnoresLateness = ignoresLateness },
             OtherFindings = [.. _findings[job.Election].Select(ToFinding)],
         };
 

@@ -6,6 +6,9 @@ namespace Tenure.Protocols.Schedules;
 /// </summary>
 internal static class ScheduleChange
 {
+    /// <summary>The expression of a job that waits for a schedule which it can use. No version can evaluate it.</summary>
+    public const string NoSchedule = "(none)";
+
     /// <summary>A replica that has kept a schedule restores it within this time after the other one's last replica is gone.</summary>
     private const long RollbackTime = 2 * ScheduleConflict.ReportInterval;
 
@@ -16,6 +19,7 @@ internal static class ScheduleChange
 
     public static ScheduleState Apply(SchedulePlan plan, ScheduleState state, long now)
     {
+        if (HasWaitedFor(plan, state)) return state with { Expression = plan.Expression, TimeZone = plan.TimeZone };
         TickSequence former = plan.TicksOf(state);
         TickSequence own = new(plan.NextAfter);
         (long wantedSince, long since) = StartOf(plan, state, now);
@@ -93,6 +97,14 @@ internal static class ScheduleChange
         state.Backlog is { } backlog && backlog.NextAfter(state.Cursor) is null
             ? state with { Cursor = Math.Max(state.Cursor, Math.Min(backlog.Until, now)), Backlog = null }
             : state;
+
+    /// <summary>
+    /// Whether the job has had no schedule yet, or this one with a name for its zone that this machine lacks. The ticks since its cursor
+    /// are then missed ones.
+    /// </summary>
+    private static bool HasWaitedFor(SchedulePlan plan, ScheduleState state) => state.Expression == NoSchedule
+        || (state.Expression == plan.Expression && plan.Parse?.Invoke(state.Expression, state.TimeZone) is null
+            && plan.NextAfter(state.Cursor) == state.Next);
 
     private static bool Has(SchedulePlan plan, string expression, string timeZone) =>
         expression == plan.Expression && timeZone == plan.TimeZone;

@@ -86,7 +86,7 @@ public sealed class ScheduledJob
     /// Makes all replicas read the job's schedule now. Call it after you have saved one. In a running host, it returns when this replica
     /// has read it.
     /// </summary>
-    /// <exception cref="FormatException">This job's schedule is not valid, so the last valid one stays in use.</exception>
+    /// <exception cref="FormatException">This job's schedule is not valid, so it keeps the last valid one, or waits.</exception>
     /// <exception cref="InvalidOperationException">This host could not read the schedule, or has no such job.</exception>
     public Task RefreshAsync(CancellationToken cancellationToken = default) => _set?.RefreshJobAsync(Name, cancellationToken)
         ?? throw new InvalidOperationException($"Job '{Name}': to refresh its schedule, open it with JobSet.GetJob.");

@@ -86,7 +86,7 @@ public sealed class PageTests(Browser browser)
         await open.Page.GetByText("Show all 10,000 tenants").ClickAsync();
         await open.PollAsync("#job-rows tr:first-child", "statement:t9000");
         await open.ShowsAsync("#job-rows tr:nth-child(2)", "statement:t5000");
-        await open.ShowsAsync("#job-rows tr:nth-child(2)", "it keeps its last valid schedule, because '<b>'");
+        await open.ShowsAsync("#job-rows tr:nth-child(2)", "it waits, because '<b>'");
         await open.Page.ClickAsync("#next-jobs");
         await open.ShowsAsync("#job-range", "51 to 100 of 10,000");
         await open.ShowsAsync("#job-rows tr:first-child", "statement:t0048");

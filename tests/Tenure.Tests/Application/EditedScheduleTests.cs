@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
 
 namespace Tenure.Tests.Application;
 
@@ -193,14 +194,53 @@ public sealed class EditedScheduleTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_job_whose_first_schedule_is_rejected_has_the_declared_one()
+    public async Task A_job_whose_first_schedule_is_rejected_waits_and_has_then_missed_its_ticks()
     {
-        _saved = new("@daily", "Berlin");
+        _saved = new("0 3 * * *", "Berlin");
+        IHost first = await StartReportAsync();
+        (await Should.ThrowAsync<FormatException>(() => Report.RefreshAsync())).Message.ShouldContain("waits, because 'Berlin'");
+        await Eventually.IsTrueAsync("it is stored", async token => await Report.GetStatusAsync(token) is not null);
+        await first.StopAsync();
         await StartReportAsync();
 
         await _shop.AdvanceAsync(hours: 23);
 
-        _shop.Ticks.ShouldBe(["report 01:00"]);
+        _shop.Ticks.ShouldBeEmpty();
+        HealthReportEntry health = await _shop.HealthAsync();
+        (health.Status, health.Data["problems"]).ShouldBe((HealthStatus.Degraded, "job_invalid"));
+        _saved = new("0 3 * * *", "Europe/Berlin");
+        await _shop.AdvanceAsync(hours: 0);
+        _shop.Ticks.ShouldBe(["report 02:00"]);
+    }
+
+    [Fact]
+    public async Task A_job_whose_zone_has_vanished_keeps_its_record_until_the_zone_has_another_name()
+    {
+        long start = _shop.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        ScheduleState stored = await StoreAsync("0 9 * * *", "Asia/Vanished", next: start + (210 * TimeSpan.MillisecondsPerMinute));
+        _saved = new(stored.Expression, stored.TimeZone);
+        await StartReportAsync(job => job.Missed = MissedTicks.All);
+
+        await _shop.AdvanceAsync(hours: 72);
+
+        _shop.Ticks.ShouldBeEmpty();
+        (await _shop.HealthAsync()).Description.ShouldNotBeNull().ShouldContain("it waits, because 'Asia/Vanished'");
+        (await Report.GetStatusAsync())!.TimeZone.ShouldBe(stored.TimeZone);
+        _saved = new(stored.Expression, "Asia/Kolkata");
+        await _shop.AdvanceAsync(hours: 0);
+        _shop.Ticks.ShouldBe(["report 03:30", "report 03:30", "report 03:30"]);
+    }
+
+    [Fact]
+    public async Task A_stored_schedule_that_is_now_refused_stays_in_use()
+    {
+        _saved = new((await StoreAsync("0 9 1,30 * *", "UTC", next: null)).Expression);
+        await StartReportAsync();
+
+        await _shop.AdvanceAsync(hours: 10);
+
+        _shop.Ticks.ShouldBe(["report 09:00"]);
+        (await _shop.HealthAsync()).Description.ShouldNotBeNull().ShouldContain("keeps its last valid schedule");
     }
 
     [Fact]
@@ -234,7 +274,7 @@ public sealed class EditedScheduleTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_tenant_whose_first_schedule_is_rejected_has_the_common_one()
+    public async Task A_tenant_whose_first_schedule_is_rejected_does_not_get_the_common_one()
     {
         _saved = new("0 2 * * *");
         _ofTenants["acme"] = new("0 25 * * *");
@@ -242,7 +282,7 @@ public sealed class EditedScheduleTests : IAsyncLifetime
 
         await _shop.AdvanceAsync(hours: 3);
 
-        _shop.Ticks.ShouldBe(["statement:acme 02:00", "statement:other 02:00"]);
+        _shop.Ticks.ShouldBe(["statement:other 02:00"]);
     }
 
     [Fact]
@@ -314,8 +354,18 @@ public sealed class EditedScheduleTests : IAsyncLifetime
     private Task WaitUntilInRecordAsync() =>
         Eventually.IsTrueAsync("it has found its schedule in the record", () => Tracked.Rules is { IsNew: false });
 
-    private Task<IHost> StartReportAsync() =>
-        _shop.StartAsync(tenure => tenure.UseSchedule<Shop>("report", ReadAsync).AddJob<Shop>("report", "0 1 * * *", Shop.RecordAsync));
+    /// <summary>Writes the record that another image or version has left.</summary>
+    private async Task<ScheduleState> StoreAsync(string expression, string zone, long? next)
+    {
+        SchedulePlan plan = new(expression, zone, _ => next, MissedPolicy.All, Grace: 0, Attempts: 1, RetryDelay: 0) { Set = "shop" };
+        ScheduleState state = JobScheduler.Initial(plan, remembered: null, _shop.Clock.GetUtcNow().ToUnixTimeMilliseconds());
+        using LeaderElection election = _shop.Open("report");
+        await new ScheduleDocument(election).UpdateAsync(_ => state, default);
+        return state;
+    }
+
+    private Task<IHost> StartReportAsync(Action<ScheduleOptions>? configure = null) => _shop.StartAsync(tenure => tenure
+        .UseSchedule<Shop>("report", ReadAsync).AddJob<Shop>("report", "0 1 * * *", Shop.RecordAsync, configure));
 
     private Task<IHost> StartStatementsAsync(Action<TenureBuilder>? add = null) => _shop.StartAsync(tenure =>
     {

@@ -24,6 +24,38 @@ public sealed class ScheduleTests
     }
 
     [Theory]
+    [InlineData("15,30 *", 30)]
+    [InlineData("29 *", 29)]
+    [InlineData("30W *", 30)]
+    [InlineData("1,31 *", 31)]
+    [InlineData("29-31 *", 31)]
+    [InlineData("28,30 *", 30)]
+    [InlineData("1-5,29 */1", 29)]
+    [InlineData("15-30/15 *", 30)]
+    [InlineData("15/15 *", 30)]
+    [InlineData("15,30 january-march", 30)]
+    [InlineData("31 3,6,9,12", 31)]
+    [InlineData("31 */3", 31)]
+    [InlineData("L * *; 0 9 15,30 *", 30)]
+    [InlineData("*/2 *", null)]
+    [InlineData("2-30/2 *", null)]
+    [InlineData("1-31 *", null)]
+    [InlineData("28-31 *", null)]
+    [InlineData("28,29,30,31 *", null)]
+    [InlineData("L-3 *", null)]
+    [InlineData("LW *", null)]
+    [InlineData("15,30 1-12", null)]
+    [InlineData("15,30 1,3-12", null)]
+    [InlineData("31 3,12", null)]
+    [InlineData("29 feb", null)]
+    public void A_day_is_refused_if_one_of_its_months_lacks_it(string daysAndMonths, int? day)
+    {
+        new Schedule($"0 9 {daysAndMonths} *").IsValid(out string? problem).ShouldBe(day is null, problem);
+
+        problem?.ShouldContain($"short months for its day {day}");
+    }
+
+    [Theory]
     [InlineData("0 0/5 * ? * * *", "26 12:05")]
     [InlineData("0 30 9 ? * MON *", "29 09:30")]
     [InlineData("0 30 9 * * ? *; 0 0 13 * * ? *", "26 13:00")]

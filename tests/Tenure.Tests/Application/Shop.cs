@@ -50,6 +50,8 @@ internal sealed class Shop : IAsyncDisposable
         return host;
     }
 
+    public LeaderElection Open(string election) => LeaderElection.CreateInMemory(election, _elections);
+
     public Task AdvanceAsync(int hours) => Services.AdvanceJobsAsync(TimeSpan.FromHours(hours), Clock.Advance);
 
     public async Task<HealthReportEntry> HealthAsync() =>

@@ -71,7 +71,7 @@ public sealed class ScheduleSourceTests
         await Should.ThrowAsync<FormatException>(() => replicas.Jobs.RefreshAsync());
         await replicas.AdvanceAsync(Hour);
 
-        replicas.Ticks.ShouldBe(["bill:cron 00:30", "bill:good 01:00", "bill:zone 01:00"]);
+        replicas.Ticks.ShouldBe(["bill:cron 00:30", "bill:good 01:00"]);
         HealthReportEntry health = await ReportsAsync(host, "'61 * * * *' is not a valid cron expression");
         health.Description.ShouldNotBeNull().ShouldMatch("Mars/Olympus.*2 names that are ignored");
         await replicas.LogsAsync("Mars/Olympus");

@@ -74,8 +74,9 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
                 + "or write an interval such as @every 14d from 2027-01-04T09:00";
         }
 
-        return LateDayOfEveryMonth().IsMatch(text)
-            ? $"{Quote(text)} has no tick in short months, so write L for the last day, or 1-12 for the month to leave those out"
+        return text.Split("; ").Select(LateDays.FindMissing).Max() is { } day
+            ? $"{Quote(text)} has no tick in short months for its day {day}, so write L for the last day, in an expression of its own, "
+                + "or name only months with that day, or write 1-12 for the month to leave the others out"
             : null;
     }
 
@@ -177,9 +178,6 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
     /// <summary>The 7 of <c>7-3/2</c> in the last field. Cronos leaves out the Sunday, unless it is written as 0.</summary>
     [GeneratedRegex(@"(?<=[ ,])0?7(?=-(?!0?7)[^ ]*\z)")]
     private static partial Regex RangeFromSunday();
-
-    [GeneratedRegex(@" (29|30|31)[Ww]? \* [*?](;|\z)")]
-    private static partial Regex LateDayOfEveryMonth();
 
     /// <summary>Such as <c>? * MON/2</c>.</summary>
     [GeneratedRegex(@" \? [^ ]+ [A-Za-z]+/([2-9]|[1-9][0-9])(;|\z)")]

@@ -13,6 +13,9 @@ internal sealed record JobDefinition(
     public const int MaxNameLength = 200;
     public const int MaxTenantLength = 128;
 
+    private static readonly SchedulePlan Waiting =
+        new(ScheduleChange.NoSchedule, Timetable.Utc, _ => null, MissedPolicy.None, Grace: 0, Attempts: 1, RetryDelay: 0);
+
     /// <inheritdoc cref="Tick.ScheduleName"/>
     public string? ScheduleName { get; init; }
 
@@ -34,6 +37,12 @@ internal sealed record JobDefinition(
     /// <inheritdoc cref="NamedSchedule.Rejection"/>
     public string? Rejection { get; init; }
 
+    /// <summary>Whether its schedule is rejected, and it has no last valid one that this machine can run.</summary>
+    public bool Waits => Options.Expression == ScheduleChange.NoSchedule;
+
+    /// <summary>Completes "the job …" if its schedule is rejected.</summary>
+    public string? Complaint => Rejection is null ? null : $"{(Waits ? "waits" : "keeps its last valid schedule")}, because {Rejection}";
+
     /// <summary>Whether its source no longer lists it.</summary>
     public bool IsDropped { get; init; }
 
@@ -43,8 +52,19 @@ internal sealed record JobDefinition(
     public string? FormerName =>
         Options.FormerName is { } former && ScheduleName is not null ? TenantJobName.Of(former, ScheduleName) : Options.FormerName;
 
-    public SchedulePlan? PlanIn(string set, string election) =>
-        Plan is null ? null : Plan with { Set = set, Election = election, Name = election == Name ? null : Name };
+    public SchedulePlan? PlanIn(string set, string election) => Plan is null ? null : Place(Plan, set, election);
+
+    /// <summary>Returns the plan with which to create its record, also if it waits.</summary>
+    public SchedulePlan? FirstPlanIn(string set, string election) => Waits ? Place(Waiting, set, election) : PlanIn(set, election);
+
+    /// <summary>Returns a template with a schedule of its source.</summary>
+    public JobDefinition With(string expression, string? timeZone, string? rejection, LeaderElection set)
+    {
+        JobDefinition job = this with { Options = Options.Copy(), HasSource = true, Rejection = rejection };
+        job.Options.Expression = expression;
+        job.Options.TimeZone = timeZone ?? Options.TimeZone;
+        return job with { Plan = job.Waits ? null : job.Options.ToPlan(set) with { HasFixedName = Plan?.HasFixedName == true } };
+    }
 
     /// <summary>Returns the first record of a template's whole job.</summary>
     public ScheduleState NewRecordIn(LeaderElection set)
@@ -60,4 +80,7 @@ internal sealed record JobDefinition(
 
     /// <summary>Returns a template's job for a name of its source.</summary>
     public JobDefinition For(string name) => HasTenants ? this with { Name = TenantJobName.Of(Name, name), ScheduleName = name } : this;
+
+    private SchedulePlan Place(SchedulePlan plan, string set, string election) =>
+        plan with { Set = set, Election = election, Name = election == Name ? null : Name };
 }

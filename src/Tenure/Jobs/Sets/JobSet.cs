@@ -90,6 +90,6 @@ public sealed class JobSet
         CallerContext.Leave();
         JobDefinition? job = _hosted is null ? null : await read(_hosted);
         await _catalog.AnnounceAsync([CatalogChannel.Sources], cancellationToken);
-        if (job?.Rejection is { } reason) throw new FormatException($"Job '{job.Name}' keeps its last valid schedule, because {reason}.");
+        if (job?.Complaint is { } complaint) throw new FormatException($"Job '{job.Name}' {complaint}.");
     }
 }

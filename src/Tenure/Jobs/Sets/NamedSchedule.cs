@@ -6,9 +6,9 @@ namespace Tenure.Jobs;
 /// <param name="TimeZone">The id of a time zone; by default that of the job's options.</param>
 internal sealed record NamedSchedule(string Name, string Expression, string? TimeZone = null)
 {
-    /// <summary>What a job gets instead of an invalid schedule if it has never had another; by default the declared one.</summary>
-    public Schedule? Fallback { get; init; }
+    /// <summary>Whether it comes from this replica's code, because the application's data has none.</summary>
+    public bool IsDeclared { get; init; }
 
-    /// <summary>Why the source's own schedule is not in use. This is then the last valid one.</summary>
+    /// <summary>Why the source's own schedule is not in use. This is then the last valid one, if the job has any.</summary>
     public string? Rejection { get; init; }
 }

@@ -4,15 +4,15 @@ namespace Tenure.Jobs;
 
 /// <summary>
 /// Replaces each invalid schedule of a source with the job's last valid one. That comes from the job's record, so that a replica which
-/// has just started, or has missed a change, agrees with the others.
+/// has just started, or has missed a change, agrees with the others. A job without one that this machine can run waits.
 /// </summary>
 /// <param name="dispatcher">Has the jobs, as far as this replica knows them.</param>
-/// <param name="template">Has the declared schedule, for a job that has never had another.</param>
+/// <param name="template">The declared job.</param>
 /// <param name="source">Returns the list.</param>
 internal sealed class ScheduleCheck(
     JobDispatcher dispatcher, JobDefinition template, Func<CancellationToken, Task<IEnumerable<NamedSchedule>>> source)
 {
-    private const int MaxReads = 32;
+    public const int MaxReads = 32;
 
     /// <summary>Those of the last read. A read that was given up may still run, so each one fills a new dictionary.</summary>
     private Dictionary<Schedule, string?> _problems = [];
@@ -33,9 +33,7 @@ internal sealed class ScheduleCheck(
 
         async Task<NamedSchedule> ReplaceAsync(NamedSchedule item)
         {
-            Schedule valid = await FindLastValidAsync(template.For(item.Name), cancellationToken)
-                ?? item.Fallback
-                ?? new(template.Options.Expression, template.Options.TimeZone);
+            Schedule valid = await FindLastValidAsync(template.For(item.Name), cancellationToken) ?? new(ScheduleChange.NoSchedule);
             return new(item.Name, valid.Expression, valid.TimeZone) { Rejection = problems[ScheduleOf(item)]!.TrimEnd('.') };
         }
     }
@@ -58,6 +56,7 @@ internal sealed class ScheduleCheck(
     {
         TrackedJob? known = dispatcher.Find(job.Name);
         if (FindReplacement(known) is { } replacement) return replacement;
+        if (known is { Definition.Waits: true }) return StoredIn(known.State);
 
         // The record was read when the schedule was first rejected, or does not have this replica's newest one yet.
         if (known is { Definition: { Plan: not null } own } && (own.Rejection is not null || known.Rules is null or { IsNew: true }))

@@ -1,17 +1,17 @@
 using Tenure.Protocols;
-using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
-/// <summary>Polls the tenants and the schedules of one declared job, and keeps the dispatcher's jobs equal to that list.</summary>
+/// <summary>
+/// Polls the tenants and the schedules of one declared job. Unless that is disabled, it keeps the dispatcher's jobs equal to the list.
+/// </summary>
 /// <param name="dispatcher">Runs the jobs.</param>
 /// <param name="template">The name, the options and the code that all these jobs share.</param>
 /// <param name="source">Returns the list.</param>
 /// <param name="interval">The time between two reads.</param>
 internal sealed class ScheduleList(
     JobDispatcher dispatcher, JobDefinition template, Func<CancellationToken, Task<IEnumerable<NamedSchedule>>> source, TimeSpan interval)
-    : ListPoller<NamedSchedule>(
-        new ScheduleCheck(dispatcher, template, source).ReadAsync, JobSetOptions.MaxJobs, interval, dispatcher.Set.Runtime)
+    : ListPoller<NamedSchedule>(source, JobSetOptions.MaxJobs, interval, dispatcher.Set.Runtime)
 {
     /// <summary>How many invalid schedules of one read are logged. The health check counts all of them.</summary>
     private const int MaxLogged = 20;
@@ -31,18 +31,20 @@ internal sealed class ScheduleList(
     /// <summary>That of the declared job.</summary>
     public string Name => template.Name;
 
+    public bool IsEnabled => template.Options.Enabled;
+
     public ElectionProblem? Problem
     {
         get
         {
             string?[] problems = [_isSlow ? "does not respond" : _problem, Stored?.Problem];
             string text = string.Join("; it also ", problems.OfType<string>());
-            return text.Length == 0 ? null : new(JobSetMonitor.SourceFailing, $"the source of '{template.Name}' {text}");
+            return text.Length == 0 || !IsEnabled ? null : new(JobSetMonitor.SourceFailing, $"the source of '{template.Name}' {text}");
         }
     }
 
-    /// <summary>Null for a job without tenants.</summary>
-    public StoredNames? Stored { get; } = template.HasTenants ? new(dispatcher, template) : null;
+    /// <summary>Null unless this replica runs a job with tenants.</summary>
+    public StoredNames? Stored { get; } = template is { HasTenants: true, Options.Enabled: true } ? new(dispatcher, template) : null;
 
     protected override RemovalHold Hold => field ??= new(Interval);
 
@@ -63,6 +65,12 @@ internal sealed class ScheduleList(
 
         Refresh();
         return read;
+    }
+
+    /// <summary>Finds a job by its full name, also if it is disabled.</summary>
+    public JobDefinition? Find(string name)
+    {
+        lock (_gate) return _jobs.Values.FirstOrDefault(job => job.Name == name);
     }
 
     protected override void OnReading()
@@ -170,35 +178,28 @@ internal sealed class ScheduleList(
 
         string[] dropped = [.. _jobs.Keys.Where(name => !names.Contains(name))];
         if (changed.Count + dropped.Length == 0) return [];
-        dispatcher.Update(changed.Values, [.. dropped.Select(name => _jobs[name].Name)], keepsRecords: listed.Count == 0);
-        foreach (string name in dropped) _jobs.Remove(name);
-        foreach ((string name, JobDefinition job) in changed) _jobs[name] = job;
+        if (IsEnabled) dispatcher.Update(changed.Values, [.. dropped.Select(name => _jobs[name].Name)], keepsRecords: listed.Count == 0);
+        lock (_gate)
+        {
+            foreach (string name in dropped) _jobs.Remove(name);
+            foreach ((string name, JobDefinition job) in changed) _jobs[name] = job;
+        }
 
         if (template.HasTenants) Context.Log.SourceChanged(Context.Name, template.Name, _jobs.Count, changed.Count, dropped.Length);
         else if (_jobs[""] is { Rejection: null, Plan: { } plan })
             Context.Log.ScheduleRead(Context.Name, Name, plan.Expression, plan.TimeZone);
         JobDefinition[] rejected = [.. changed.Values.Where(job => job.Rejection is not null)];
-        foreach (JobDefinition job in rejected.Take(MaxLogged)) Context.Log.ScheduleInvalid(Context.Name, job.Name, job.Rejection!);
+        foreach (JobDefinition job in rejected.Take(MaxLogged)) Context.Log.ScheduleInvalid(Context.Name, job.Name, job.Complaint!);
         return rejected;
     }
 
     private static ScheduleKey ScheduleOf(JobDefinition job) => new(job.Options.Expression, job.Options.TimeZone, job.Rejection);
 
-    private JobDefinition Define(ScheduleKey schedule)
-    {
-        ScheduleOptions options = template.Options.Copy();
-        options.Expression = schedule.Expression;
-        options.TimeZone = schedule.TimeZone;
-        SchedulePlan plan = options.ToPlan(dispatcher.Set) with { HasFixedName = template.Plan!.HasFixedName };
-        return template with
+    private JobDefinition Define(ScheduleKey schedule) =>
+        template.With(schedule.Expression, schedule.TimeZone, schedule.Rejection, dispatcher.Set) with
         {
-            Options = options,
-            Plan = plan,
-            HasSource = true,
-            Rejection = schedule.Rejection,
             IsInDoubt = template.IsEditable ? () => _isFailing || schedule.Rejection is not null : null,
         };
-    }
 
     private readonly record struct ScheduleKey(string Expression, string TimeZone, string? Rejection);
 }

@@ -9,11 +9,12 @@ internal sealed class JobSetJournal(LeaderElection set)
 {
     private FailureLog Failures => set.Context.Failures;
 
-    public void Started(IEnumerable<JobDefinition> declared, int sources, IEnumerable<string> disabledSources, int slots)
+    public void Started(IEnumerable<JobDefinition> declared, IReadOnlyList<ScheduleList> sources, int slots)
     {
         JobDefinition[] jobs = [.. declared];
-        set.Context.Log.JobSetStarted(set.Name, set.Options.CandidateId, jobs.Length, sources, slots);
-        foreach (string job in jobs.Where(job => !job.Options.Enabled).Select(job => job.Name).Concat(disabledSources))
+        set.Context.Log.JobSetStarted(set.Name, set.Options.CandidateId, jobs.Length, sources.Count(source => source.IsEnabled), slots);
+        IEnumerable<string> disabledSources = sources.Where(source => !source.IsEnabled).Select(source => source.Name);
+        foreach (string job in jobs.Where(job => !job.Options.Enabled).Select(job => job.Name).Union(disabledSources))
             set.Context.Log.SetJobDisabled(set.Name, job);
     }
 
@@ -76,7 +77,7 @@ internal static partial class JobSetLogMessages
     [LoggerMessage(345, LogLevel.Warning, "Job set '{Election}': the source of '{Job}' {Problem}")]
     public static partial void SourceSuspect(this ILogger logger, string election, string job, string problem);
 
-    [LoggerMessage(346, LogLevel.Error, "Job set '{Election}': job '{Job}' keeps its last valid schedule: {Reason}")]
+    [LoggerMessage(346, LogLevel.Error, "Job set '{Election}': job '{Job}' {Reason}")]
     public static partial void ScheduleInvalid(this ILogger logger, string election, string job, string reason);
 
     [LoggerMessage(347, LogLevel.Information, "Job set '{Election}': job '{Job}' is not enabled on this replica")]

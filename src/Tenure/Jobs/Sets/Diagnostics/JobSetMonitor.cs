@@ -27,10 +27,10 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
     /// <summary>Returns the problems of a job that only a replica which runs it can know.</summary>
     public JobFinding[] OwnFindingsOf(TrackedJob job)
     {
-        if (job.Definition.Plan is null) return [];
+        if (job.Definition is { Plan: null, Waits: false }) return [];
         JobFinding[] findings = [];
         if (job.Known.Failure is { Kind: JobFinding.Unreadable } failure) Add(JobProblem.Unreadable, failure.Message);
-        if (job.Definition.Rejection is { } cause) Add(JobProblem.Invalid, $"it keeps its last valid schedule, because {cause}");
+        if (job.Definition.Complaint is { } complaint) Add(JobProblem.Invalid, $"it {complaint}");
         if (HasLateRequest(job)) Add(JobProblem.Overdue, "a requested run waits for a free slot");
         return findings;
 
@@ -103,7 +103,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
 
     public IEnumerable<ElectionProblem> ProblemsOf(TrackedJob job)
     {
-        if (job.Definition.Plan is null) return [];
+        if (job.Definition is { Plan: null, Waits: false }) return [];
         JobVerdict verdict = VerdictOf(job);
         JobFinding[] own = OwnFindingsOf(job);
 

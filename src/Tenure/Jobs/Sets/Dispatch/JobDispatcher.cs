@@ -29,7 +29,6 @@ internal sealed partial class JobDispatcher
     private readonly JobSetOptions _options;
     private readonly List<ScheduleList> _sources = [];
     private readonly List<TenantJobWatch> _tenantJobs = [];
-    private readonly List<string> _disabledSources = [];
     private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long? _stoppedSince;
 
@@ -124,8 +123,9 @@ internal sealed partial class JobDispatcher
             _tenantJobs.Add(template.Whole);
         }
 
-        if (template.Options.Enabled) _sources.Add(new ScheduleList(this, template, source, _options.SourceInterval));
-        else _disabledSources.Add(template.Name);
+        ScheduleCheck check = new(this, template, source);
+        source = template.Options.Enabled ? check.ReadAsync : new ScheduleWriter(this, template, check).ReadAsync;
+        _sources.Add(new ScheduleList(this, template, source, _options.SourceInterval));
     }
 
     /// <summary>Call it when another replica may have a newer list.</summary>
@@ -159,7 +159,7 @@ internal sealed partial class JobDispatcher
     /// <param name="stopping">No tick starts after this. The present runs may go on for the drain timeout.</param>
     public Task RunAsync(CancellationToken stopping) => Runtime.Run(async () =>
     {
-        Journal.Started(GetJobs().Select(job => job.Definition), _sources.Count, _disabledSources, FitSlotsToPool());
+        Journal.Started(GetJobs().Select(job => job.Definition), _sources, FitSlotsToPool());
         Set.Peers?.Join();
         foreach (ScheduleList source in _sources) source.Start(stopping);
         await using CancellationTokenRegistration stopped = stopping.Register(() => _stopping.TrySetResult());

@@ -177,7 +177,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         // A replica in doubt only repeats what the record has had. As a new schedule, that would undo another replica's later change.
         if (Known.State is { } last && _definition.IsInDoubt?.Invoke() == true) rules = rules?.After(last, dispatcher.Now);
         Known = Known with { Rules = rules, RulesFor = _definition };
-        if (plan is not null) dispatcher.Catalog.SetListed(Candidate.Name, isListed: true);
+        if (plan is not null || _definition.Waits) dispatcher.Catalog.SetListed(Candidate.Name, isListed: true);
     }
 
     private async Task MarkRemovedAsync(CancellationToken cancellationToken)
@@ -231,7 +231,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     private ScheduleState? Correct(Versioned<ScheduleState?> seen, bool isStandby)
     {
         LastRead = seen;
-        if (seen.State is not { } state) return Known.Rules is { } rules ? Create(rules.Plan) : null;
+        if (seen.State is not { } state) return Create();
         if (state.AliasOf is not null) throw new LeaderElectionException("the job has just been renamed", isTransient: true);
 
         // What this replica remembers must stay until the record has it again.
@@ -264,8 +264,10 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
 
     private bool IsOwn(RunState? run) => run?.Runner == Set.Options.CandidateId;
 
-    private ScheduleState Create(SchedulePlan plan)
+    private ScheduleState? Create()
     {
+        if ((Known.Rules?.Plan ?? _definition.FirstPlanIn(Set.Name, Candidate.Name)) is not { } plan) return null;
+
         // The leader beside this read may have started ticks since the read began, and those are not lost.
         ScheduleState? lost = _beside?.Known.State is { } beside && beside.Cursor > Known.State?.Cursor ? beside : Known.State;
         if (lost is not null) dispatcher.Journal.RecordLost(job.Name, lost);

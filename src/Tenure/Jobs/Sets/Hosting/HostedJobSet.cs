@@ -28,7 +28,7 @@ internal sealed class HostedJobSet
             JobDefinition definition = Define(job, workload.OptionsOf(job));
             BrokenOptionsException.ThrowIfAny(job.Name, definition.Options, ClaimNames(definition, workload, names));
             if (hosted.FurtherFences.Contains(job.Name)) definition = WithFixedName(definition);
-            bool readsSchedule = definition.Plan is not null && workload.Schedules.ContainsKey(job.Name);
+            bool readsSchedule = workload.Schedules.ContainsKey(job.Name);
             if (readsSchedule || workload.TenantSchedules.ContainsKey(job.Name)) definition = definition with { IsEditable = true };
             if (readsSchedule || definition.HasTenants) Dispatcher.AddSource(definition, token => ListAsync(definition, token));
 
@@ -65,7 +65,7 @@ internal sealed class HostedJobSet
     public async Task<JobDefinition?> RefreshAsync(CancellationToken cancellationToken) =>
         (await ReadAsync(Dispatcher.Sources, cancellationToken))?.SelectMany(read => read.Rejected).FirstOrDefault();
 
-    /// <summary>Reads only one job's source, so that no other can fail the call. Returns the job, if this host runs it.</summary>
+    /// <summary>Reads only one job's source, so that no other can fail the call. Returns the job, if this host has it.</summary>
     /// <exception cref="InvalidOperationException">The source has failed, or this host has no such job.</exception>
     public async Task<JobDefinition?> RefreshAsync(string job, CancellationToken cancellationToken)
     {
@@ -73,9 +73,8 @@ internal sealed class HostedJobSet
         string ofTenants = TenantJobName.Split(name).Source;
         ScheduleList[] sources = [.. Dispatcher.Sources.Where(source => source.Name == name || source.Name == ofTenants)];
         if (await ReadAsync(sources, cancellationToken) is null) return null;
-        bool isDisabled = sources is [] && _workload.Jobs.GetValueOrDefault(ofTenants)?.Source is not null;
-        return Dispatcher.Find(name)?.Definition ?? (isDisabled ? null : throw new InvalidOperationException(
-            $"Job set '{_hosted.Name}' has no job '{OneLine.Of(job)}'. Check its name, and that UseTenants lists its tenant."));
+        return sources.FirstOrDefault()?.Find(name) ?? Dispatcher.Find(name)?.Definition ?? throw new InvalidOperationException(
+            $"Job set '{_hosted.Name}' has no job '{OneLine.Of(job)}'. Check its name, and that UseTenants lists its tenant.");
     }
 
     /// <summary>Returns null at once if the host has not started or has stopped. It reads its sources when it starts.</summary>

@@ -80,14 +80,13 @@ internal sealed class JobSetWorkload : IWorkload
         IReadOnlyDictionary<string, Schedule>? own = TenantSchedules.TryGetValue(job.Name, out var ofTenants)
             ? await ofTenants.ReadAsync(scope, cancellationToken) ?? throw new ListRefusedException("The dictionary of schedules is null.")
             : null;
-        common ??= new(job.Options.Expression);
-        common = common with { TimeZone = common.TimeZoneOr(job.Options.TimeZone) };
-        Schedule? fallback = common.IsValid(out _) ? common : null;
         return
         [
             .. from name in names
-               let schedule = (name is null ? null : own?.GetValueOrDefault(name)) ?? common
-               select new NamedSchedule(name, schedule.Expression, schedule.TimeZoneOr(job.Options.TimeZone)) { Fallback = fallback },
+               let saved = (name is null ? null : own?.GetValueOrDefault(name)) ?? common
+               let schedule = saved ?? new(job.Options.Expression)
+               let zone = schedule.TimeZoneOr(job.Options.TimeZone)
+               select new NamedSchedule(name, schedule.Expression, zone) { IsDeclared = saved is null },
         ];
     }
 
