@@ -112,7 +112,8 @@ public abstract partial class SqlFenceTests<TDatabase>
 
         error.Problem.ShouldBe(FenceProblem.FutureTick);
         error.Message.ShouldContain("2999-01-01T02:30:00Z");
-        await connection.ExecuteAsync(error.Message.Split("then run: ")[1]);
+        error.Message.ShouldEndWith("use `tenure repair`.");
+        await fence.PositionOf(connection, Scope).RewindAsync(() => now.Time.ToUnixTimeMilliseconds() - 1, keepsDone: true, default);
         (await fence.RunTickAsync(connection, Token(1), now, CountOnceAsync)).ShouldBeTrue();
     }
 

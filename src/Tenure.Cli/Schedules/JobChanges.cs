@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
+using Tenure.Jobs;
 
 namespace Tenure.Cli.Schedules;
 
@@ -145,8 +146,8 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
     private async Task<string> ResetAsync()
     {
         await job.ResetAsync(cancellationToken);
-        return (await job.GetStatusAsync(cancellationToken))?.State.Cursor < before.Status.State.Cursor
-            ? $"is reset; its ticks up to {Tick.Format(before.Cursor)} can start again"
+        return (await job.GetStatusAsync(cancellationToken))?.State is { } after && after.Cursor < before.Status.State.Cursor
+            ? "is reset, and counts its ticks from now" + (after.EarlyTicks is { } early ? $"; it skips {RunText.Ticks(early)}" : "")
             : "needs no reset: no tick of the future has started";
     }
 

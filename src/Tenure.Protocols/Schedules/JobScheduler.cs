@@ -170,6 +170,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (state.Last!.IsCancelled) ended = ended with { IsCancelled = true };
         if (ended.Status == RunStatus.Succeeded && !state.IsBackfill(ended))
             state = state with { SucceededAt = ended.Ended };
+        if (ended.Positions is [var first, ..]) state = OwedTicks.ListBeforeCreation(plan, state, first.Tick);
         state = LostEffects.AfterRun(state, ended, plan.TicksOf(state)).WithLast(ended with { Positions = null });
         if (RetryAt(state, ended) is not { } retryAt) return FailedTicks.Settle(plan, state, ended);
         if (!ended.IsRerun) return state with { RetryAt = retryAt };

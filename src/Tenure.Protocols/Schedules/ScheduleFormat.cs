@@ -43,7 +43,7 @@ internal static class ScheduleFormat
     {
         if (content.StartsWith(AliasFormat))
         {
-            problem = "is a damaged alias, and was not changed; delete it, and rename the job again";
+            problem = "is a damaged alias, and was not changed; deploy the job with its FormerName, and then delete the alias";
             string election = Encoding.UTF8.GetString(content[AliasFormat.Length..]);
             return Utf8.IsValid(content) && IsName(election) ? ScheduleState.PointerTo(election) : null;
         }

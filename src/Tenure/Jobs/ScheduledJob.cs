@@ -169,7 +169,7 @@ public sealed class ScheduledJob
             // This call may be the first to store the job.
             bool isTick = isKnown || new JobStatus(JobSnapshot.Of(Name, state)).HasTick(instant);
             string? problem = RunRequests.RerunProblem(state, instant, isTick, Timetable.TicksOf)
-                ?? (!_allowsRepeats && RepeatedEffects.IsPossible(state, instant) ? RunText.InDoubt : null);
+                ?? (!_allowsRepeats && RepeatedEffects.IsPossible(state, instant, Timetable.TicksOf) ? RunText.InDoubt : null);
             if (problem is not null)
                 throw new LeaderElectionException($"Job '{Name}': cannot run {Tick.Format(tick)} again: {problem}", isTransient: false);
             if (RunRequests.PresentTick(state) != instant)
@@ -262,14 +262,22 @@ public sealed class ScheduledJob
         cancellationToken);
 
     /// <summary>
-    /// Counts the ticks from now again, after a clock that was ahead has started ticks of the future. Those ticks will
-    /// start a second time. It changes nothing unless the last tick is more than a minute ahead.
+    /// Counts the ticks from now again, after a clock that was ahead has started ticks of the future. Those are skipped in their time,
+    /// or start again after <see cref="AllowRepeats"/>. It changes nothing unless the last tick is more than a minute ahead.
     /// </summary>
+    /// <exception cref="LeaderElectionException">So many ticks have run early that some would start again.</exception>
     public Task ResetAsync(CancellationToken cancellationToken = default)
     {
         TimeProvider clock = JobHandle.CandidateOf(_owner)?.Clock.Checked(_clock) ?? _clock;
-        return ChangeAsync(
-            state => state.Reset(Timetable.LatestNow(clock)), (seen, state) => seen.CheckRuns(state), trace: null, cancellationToken);
+        return ChangeAsync(Reset, (seen, state) => seen.CheckRuns(state), trace: null, cancellationToken);
+
+        ScheduleState Reset(ScheduleState state)
+        {
+            long now = Timetable.LatestNow(clock);
+            if (!_allowsRepeats && EarlyTicks.AreTooMany(state, committed: [], now))
+                throw Refusal("has run too many ticks early to skip them, so wait, or allow repeats (AllowRepeats, or --allow-repeats)");
+            return EarlyTicks.Reset(state, _allowsRepeats ? [] : EarlyTicks.Find(state, committed: [], now), now, Timetable.TicksOf);
+        }
     }
 
     /// <summary>

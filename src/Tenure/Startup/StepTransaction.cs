@@ -69,7 +69,7 @@ internal sealed class StepTransaction : IEffect
                 throw new FenceException(
                     FenceProblem.TransactionAborted,
                     "An earlier run has committed before its end, as DDL does on MariaDB and MySQL, so it may have only a part of its "
-                    + "effect. Check its data, and then remove the step or give it a new version.");
+                    + "effect. Check its data, and then remove the step, or undo that part and give it a new version.");
             }
 
             if (await versions.TryReplaceAsync(transaction, kind, NotRun, Running, cancellationToken)) return true;

@@ -91,7 +91,8 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
         JobStatus moved = await WaitForSuccessAsync(replica, "bill", At(day: 2, hour: 15));
         (await database.ReadAsync()).ShouldBe(["1", "2"]);
         moved.Skips.ShouldHaveSingleItem().Reason.ShouldBe(TickSkipReason.ScheduleChanged);
-        await replica.Job("bill").RunAgainAsync(At(day: 1, hour: 15));
+        await Should.ThrowAsync<LeaderElectionException>(replica.Job("bill").RunAgainAsync(At(day: 1, hour: 15)));
+        await replica.Job("bill").AllowRepeats().RunAgainAsync(At(day: 1, hour: 15));
         await WaitForSuccessAsync(replica, "bill", At(day: 1, hour: 15));
         (await database.ReadAsync()).ShouldBe(["1", "2", "1"]);
     }

@@ -128,8 +128,8 @@ public sealed partial class JobSchedulerTests
         _record = _record!.Request();
         Work(leader, (2 * Hour) + Minute);
 
-        RepeatedEffects.IsPossible(_record, Hour).ShouldBeFalse();
-        RepeatedEffects.IsPossible(_record, 2 * Hour).ShouldBe(isInDoubt);
+        RepeatedEffects.IsPossible(_record, Hour, _plan.TicksOf).ShouldBeFalse();
+        RepeatedEffects.IsPossible(_record, 2 * Hour, _plan.TicksOf).ShouldBe(isInDoubt);
     }
 
     [Theory]
@@ -162,7 +162,7 @@ public sealed partial class JobSchedulerTests
 
         StartedHours.ShouldBe([1]);
         Request(TickSpan.All).InDoubt.ShouldBe(2);
-        RepeatedEffects.IsPossible(_record, 4 * Hour).ShouldBeTrue();
+        RepeatedEffects.IsPossible(_record, 4 * Hour, _plan.TicksOf).ShouldBeTrue();
         RangeRequests.RequestPaused(_record, TickSpan.All, allowsRepeats: false, _plan.TicksOf).Requested.ShouldBe(0);
     }
 

@@ -145,6 +145,78 @@ public sealed partial class JobSchedulerTests
         _record.EarlyTicks.ShouldBeNull();
     }
 
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 0)]
+    public void The_first_run_of_a_new_record_lists_the_ticks_since_the_last_commit_once(bool owesTicks, int count)
+    {
+        JobScheduler leader = Create(Every(10 * Minute) with { OwesTicks = owesTicks });
+        RunState run = Begin(leader, 40 * Minute) with { Positions = [new(Database: 1, 10 * Minute, IsCommitted: true)] };
+
+        leader.Ended(run, RunStatus.Succeeded, error: null, 40 * Minute);
+        Step(leader, 40 * Minute);
+
+        (_record!.FailedRanges ?? []).Select(range => range.First / Minute).ShouldBe(new long[] { 20, 30 }.Take(count));
+        ScheduleState dismissed = FailedTicks.Dismiss(_record) with { Commits = null };
+        OwedTicks.ListBeforeCreation(_plan, dismissed, 10 * Minute).ShouldBeSameAs(dismissed);
+    }
+
+    [Fact]
+    public void A_new_job_owes_nothing_for_a_database_without_a_commit()
+    {
+        Commit(Create(Every(Hour) with { OwesTicks = true }), hour: 1, CommitHistory.NoTick);
+
+        _record!.FailedRanges.ShouldBeNull();
+    }
+
+    [Fact]
+    public void A_lost_tick_needs_consent_if_a_requested_run_has_served_its_period_or_the_job_ignores_its_tick()
+    {
+        JobScheduler leader = CommitUpTo(hour: 3);
+        _record = LostEffects.List(_record!, _record!.Commits![0], position: Hour, new(_plan.NextAfter));
+        InDoubt(_record).ShouldBeEmpty();
+        InDoubt(_record with { IgnoresTick = true }).ShouldBe([2 * Hour, 3 * Hour]);
+
+        _record = _record.Request();
+        Work(leader, 200 * Minute);
+
+        InDoubt(_record).ShouldBe([3 * Hour]);
+
+        IEnumerable<long> InDoubt(ScheduleState state) =>
+            state.Lost!.Ticks.Where(tick => RepeatedEffects.IsPossible(state, tick, _plan.TicksOf));
+    }
+
+    [Fact]
+    public void The_tick_of_an_atomic_job_that_a_change_has_skipped_needs_consent()
+    {
+        CommitUpTo(hour: 2);
+        ScheduleState skipped = Skips.Add(_record!, new(SkipReason.ScheduleChanged, 90 * Minute, 90 * Minute, Count: 1));
+
+        RepeatedEffects.IsPossible(skipped, 90 * Minute, _plan.TicksOf).ShouldBeTrue();
+        RepeatedEffects.IsPossible(skipped with { Commits = null }, 90 * Minute, _plan.TicksOf).ShouldBeFalse();
+    }
+
+    [Fact]
+    public void Early_ticks_are_too_many_once_the_oldest_known_one_is_early_too()
+    {
+        CommitUpTo(hour: 30);
+        long[] commits = [.. Enumerable.Range(1, CommitHistory.Capacity + 1).Select(hour => hour * Hour)];
+
+        EarlyTicks.AreTooMany(_record, committed: [], 10 * Hour).ShouldBeTrue();
+        EarlyTicks.AreTooMany(_record, committed: [], 11 * Hour).ShouldBeFalse();
+        EarlyTicks.AreTooMany(_record, commits, Minute).ShouldBeTrue();
+        EarlyTicks.AreTooMany(_record, commits, Hour).ShouldBeFalse();
+    }
+
+    [Fact]
+    public void A_reset_takes_the_failed_ticks_of_the_future_off_the_list()
+    {
+        CommitUpTo(hour: 5);
+        ScheduleState ahead = FailedTicks.Add(_record!, [Hour, 3 * Hour], _plan.TicksOf);
+
+        EarlyTicks.Reset(ahead, ticks: [], 2 * Hour, _plan.TicksOf).FailedRanges.ShouldBe([new(Hour)]);
+    }
+
     [Fact]
     public void A_position_whose_history_has_a_gap_goes_back_only_to_the_present()
     {

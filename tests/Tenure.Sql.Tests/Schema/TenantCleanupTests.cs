@@ -3,7 +3,7 @@ using Tenure.Jobs;
 
 namespace Tenure.Sql.Tests;
 
-/// <summary>Runs the manual's statement that deletes the positions of a former tenant.</summary>
+/// <summary>Runs the manual's statement that deletes the commit history of a former tenant.</summary>
 public abstract class TenantCleanupTests(Database database)
 {
     private const string Positions = "SELECT scope, kind, number FROM tenure_fence_position";
@@ -24,12 +24,13 @@ public abstract class TenantCleanupTests(Database database)
         await app.ExecuteAsync(new ManualPage("docs/reference/jobs.md").Blocks("sql", "Forget a tenant").Single());
 
         string[] after = await app.ReadAsync(Positions);
-        after.Where(IsOfAcme).ShouldBe(["bill%3Aacme log 1"]);
+        after.Where(IsOfAcme).Select(row => row.Split(' ')[1]).ShouldBe(["log", "tick", "transaction"], ignoreOrder: true);
         after.Where(row => !IsOfAcme(row)).ShouldBe(before.Where(row => !IsOfAcme(row)));
         after.ShouldContain(row => row.StartsWith("bill%3Aacme%253Aeu tick "), "the manual's example of an encoded name");
         await Should.ThrowAsync<FenceRefusedException>(_set.RaiseAsync(connection, TokenOf("acme", number: 1)));
-        foreach (string tenant in others) (await CommitAsync(connection, tenant, minute: 1)).ShouldBeFalse();
-        (await CommitAsync(connection, "acme", minute: 1)).ShouldBeTrue("the rows were all that knew the tick");
+        foreach (string tenant in others.Append("acme")) (await CommitAsync(connection, tenant, minute: 1)).ShouldBeFalse();
+        (await CommitAsync(connection, "acme", minute: 2)).ShouldBeTrue();
+        (await CommitAsync(connection, "acme", minute: 1, isRerun: true)).ShouldBeFalse();
 
         static bool IsOfAcme(string row) => row.StartsWith("bill%3Aacme ", StringComparison.Ordinal);
     }

@@ -130,7 +130,7 @@ function jobActions(details) {
     { ...removeJob(job), closesDetails: true },
     (isRunning(job) || job.isRetrying || pendingReruns.length > 0) && cancelRun(job),
     (job.failedTicks.length > 0 || job.problem === "Failing") && dismissFailures(job),
-    job.problem === "InFuture" && onJob(job, "reset", "Reset", "The job counts from now. Ticks that a wrong clock has started will start again."),
+    job.problem === "InFuture" && onJob(job, "reset", "Reset", "The job counts from now. It skips the ticks that a wrong clock has started early."),
   ];
 }
 

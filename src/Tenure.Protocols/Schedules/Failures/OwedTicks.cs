@@ -29,6 +29,15 @@ internal static class OwedTicks
         return state;
     }
 
+    /// <summary>
+    /// A database that shows a commit from before the record's creation proves that an earlier record was lost. The ticks between them
+    /// may be owed, but that record may have had a pause, so they are only listed. Returns the same state for any other position.
+    /// </summary>
+    public static ScheduleState ListBeforeCreation(SchedulePlan plan, ScheduleState state, long position) =>
+        plan.OwesTicks && state is { Commits: null, CreatedAt: { } created } && position >= 0 && position < created
+            ? FailedTicks.AddSpan(state, position, created, state.Schedule, plan.TicksOf) with { CreatedAt = position }
+            : state;
+
     /// <summary>Returns the state after the ticks that must not catch up. It is the same if the oldest may start.</summary>
     /// <param name="plan">This candidate's configuration.</param>
     /// <param name="state">The job's record.</param>

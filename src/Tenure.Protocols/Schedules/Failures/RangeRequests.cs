@@ -45,7 +45,7 @@ internal static class RangeRequests
             {
                 total = total with { HasUnknown = true };
             }
-            else if (!allowsRepeats && RepeatedEffects.IsPossible(state, skip.First))
+            else if (!allowsRepeats && RepeatedEffects.IsPossible(state, skip.First, parse))
             {
                 total = total with { InDoubt = total.InDoubt + skip.Count };
             }

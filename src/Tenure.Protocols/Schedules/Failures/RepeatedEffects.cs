@@ -30,10 +30,23 @@ internal static class RepeatedEffects
     }
 
     /// <summary>Whether a run of this tick, which need not be listed, could repeat an effect that the database does not refuse.</summary>
-    public static bool IsPossible(ScheduleState state, long tick) => FailedTicks.Find(state, tick) is { } listed
-        ? listed.IsInDoubt
-        : state.IgnoresTick && Successes(state).All(run => run.Tick != tick)
-            && (state.SucceededAt > tick || Successes(state).Any(run => run.Started >= tick));
+    public static bool IsPossible(ScheduleState state, long tick, ScheduleParser parse)
+    {
+        if (FailedTicks.Find(state, tick) is { } listed) return listed.IsInDoubt;
+        if (state.Lost is { } lost && lost.Ticks.Contains(tick))
+        {
+            long end = state.IgnoresTick ? long.MaxValue : parse(state.Expression, state.TimeZone)?.NextAfter(tick) ?? long.MaxValue;
+            bool isServed = Successes(state).Any(run => run.Tick > tick && run.Tick < end && !lost.Ticks.Contains(run.Tick));
+            return isServed || (state.IgnoresTick && lost.Ticks.Count > 1);
+        }
+
+        if (Successes(state).Any(run => run.Tick == tick)) return false;
+
+        // A change of the schedule lists what an atomic job owes. The periods of the other ticks that it skips may have one.
+        bool isReplaced = state.Commits is not null && tick != state.DroppedTick
+            && state.SkippedRanges?.FirstOrDefault(skip => skip.First <= tick && tick <= skip.Last)?.Reason == SkipReason.ScheduleChanged;
+        return isReplaced || (state.IgnoresTick && (state.SucceededAt > tick || Successes(state).Any(run => run.Started >= tick)));
+    }
 
     /// <summary>Precedes the request of one rerun. Only a listed tick can be put in doubt while it waits, or keep the consent.</summary>
     public static ScheduleState Prepare(ScheduleState state, long tick, bool allowsRepeats, ScheduleParser parse)

@@ -20,6 +20,16 @@ internal static class EarlyTicks
         return [.. all.Where(tick => tick > now && tick <= ScheduleFormat.MaxInstant).Order().Take(MaxCount)];
     }
 
+    /// <summary>Whether so many have run that the oldest are no longer known. A reset would repeat those.</summary>
+    public static bool AreTooMany(ScheduleState? state, IReadOnlyCollection<long> committed, long now) => committed.Any(tick => tick > now)
+        ? committed.Count > CommitHistory.Capacity && committed.All(tick => tick > now)
+        : state?.Runs.Count >= ScheduleState.MaxRuns && state.NeedsReset(now) && state.Runs.All(run => run.IsRerun || run.Tick > now);
+
+    /// <summary>Moves the cursor back to the present. Failed ticks of the future leave the list, because they will come.</summary>
+    public static ScheduleState Reset(ScheduleState state, long[] ticks, long now, ScheduleParser parse) => state.NeedsReset(now)
+        ? FailedTicks.Change(Keep(state, ticks), new(now + 1, long.MaxValue), parse, _ => null).Reset(now)
+        : state;
+
     /// <summary>Precedes the reset of the positions, which must not count as a loss.</summary>
     public static ScheduleState Keep(ScheduleState state, long[] ticks) =>
         state with { EarlyTicks = ticks.Length > 0 ? ticks : null, Commits = null };

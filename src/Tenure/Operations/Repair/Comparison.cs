@@ -7,7 +7,8 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Repair;
 
 /// <summary>An election, with its job's record if it has one.</summary>
-internal readonly record struct Subject(string Election, ScheduleState? State);
+/// <remarks>Only a replica that runs the job has its plan.</remarks>
+internal readonly record struct Subject(string Election, ScheduleState? State, SchedulePlan? Plan = null);
 
 /// <summary>
 /// Compares leases, records, fences and positions, for the health check and the repair alike. Leaders go on meanwhile, so it reads
@@ -19,6 +20,9 @@ internal sealed class Comparison(RepairTarget target)
 
     /// <summary>Whether a record's token may stand in for the lease where only a campaign would show that.</summary>
     public bool TrustsRecords { get; init; }
+
+    /// <summary>Gets each job that has committed, with its position in the first such database.</summary>
+    public Func<Subject, long, CancellationToken, Task>? OnPosition { get; init; }
 
     /// <summary>Whether it has met a fence whose databases only the work knows.</summary>
     public bool HasSkippedFence { get; private set; }
@@ -48,6 +52,8 @@ internal sealed class Comparison(RepairTarget target)
             async Task<Difference?[]> CompareAsync(Subject subject)
             {
                 Fenced[] own = [.. fenced[subject.Election]];
+                if (OnPosition is not null && own.FirstOrDefault(row => row.Position?.Tick >= 0)?.Position is { } position)
+                    await OnPosition(subject, position.Tick, cancellationToken);
                 return [await CompareTokensAsync(subject, own, cancellationToken), FindFuture(subject, own), FindLosses(subject, own)];
             }
         }
@@ -129,7 +135,7 @@ internal sealed class Comparison(RepairTarget target)
             Dictionary<string, FoundPosition?> positions = [];
             try
             {
-                foreach ((string job, ScheduleState? state) in batch.Where(job => target.HasJobs && HasRun(job, tokens)))
+                foreach ((string job, ScheduleState? state, _) in batch.Where(job => target.HasJobs && HasRun(job, tokens)))
                 {
                     JobPosition position = sql.PositionOf(connection, job);
                     FoundPosition? read = await position.ReadAsync(cancellationToken);

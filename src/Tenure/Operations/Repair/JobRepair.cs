@@ -35,7 +35,8 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
 
     public async Task<RepairStep> PlanAsync(Difference.TickAhead ahead, CancellationToken cancellationToken)
     {
-        long[] early = EarlyTicks.Find(job.State, await ReadCommitsAsync(ahead.Databases, cancellationToken), target.Now);
+        List<long> commits = await ReadCommitsAsync(ahead.Databases, cancellationToken);
+        long[] early = EarlyTicks.Find(job.State, commits, target.Now);
 
         // With only its record reset, each tick of such a job would fail.
         if (ahead.Databases is [] && job.State?.Commits?.Any(mark => mark.Tick > target.Now) == true)
@@ -46,6 +47,8 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
         // Only the record could keep these ticks from a second effect.
         if (job.State is null && !Repeats)
             return new RepairStep(target, ahead, "nothing, until a replica has stored the job or you choose to repeat early ticks");
+        if (!Repeats && EarlyTicks.AreTooMany(job.State, commits, target.Now))
+            return new RepairStep(target, ahead, "nothing, because too many ticks ran early to skip them; wait, or pass --repeat-early");
         string outlook = early is [] ? "" : $", and {(Repeats ? "repeat" : "skip")} what ran early: {RunText.Ticks(early)}";
         return new RepairStep(target, ahead, $"count its ticks from now{outlook}")
         {
@@ -70,6 +73,10 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
         if (choices.HasFlag(RepairChoices.DismissLostTicks))
             return [.. steps, Step(finding, "dismiss them", state => LostEffects.Dismiss(state, ticks))];
         if (lost.Lost.IsRequested) return steps;
+        ScheduleState listed = job.State! with { Lost = lost.Lost };
+        long[] inDoubt = [.. ticks.Where(tick => RepeatedEffects.IsPossible(listed, tick, Timetable.TicksOf))];
+        if (inDoubt is not [] && choices.HasFlag(RepairChoices.RunLostTicks))
+            return [.. steps, new(target, job.Election, lost.Kind, finding, $"nothing; for {RunText.Ticks(inDoubt)}, {RunText.InDoubt}")];
         return choices.HasFlag(RepairChoices.RunLostTicks)
             ? [.. steps, Step(finding, "run them again, the oldest first", state => LostEffects.Request(state, ticks))]
             : [.. steps, new(target, job.Election, lost.Kind, finding, "nothing, until you choose to run them again or to dismiss them")];
@@ -105,9 +112,11 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
         foreach (DatabaseFence database in ahead.Databases) await UseAsync(database, RewindPositionAsync, cancellationToken);
 
         // A replica whose clock is still ahead may have gone on meanwhile.
-        await ChangeAsync(state => KeepEarly(state).Reset(target.Now), cancellationToken);
+        await ChangeAsync(state => EarlyTicks.Reset(KeepEarly(state), Early(state), target.Now, Timetable.TicksOf), cancellationToken);
 
-        ScheduleState KeepEarly(ScheduleState state) => EarlyTicks.Keep(state, Repeats ? [] : EarlyTicks.Find(state, commits, target.Now));
+        long[] Early(ScheduleState state) => Repeats ? [] : EarlyTicks.Find(state, commits, target.Now);
+
+        ScheduleState KeepEarly(ScheduleState state) => EarlyTicks.Keep(state, Early(state));
 
         async Task RewindPositionAsync(JobPosition position) =>
             commits.AddRange(await position.RewindAsync(() => target.Now, keepsDone: !Repeats, cancellationToken));

@@ -27,7 +27,11 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
     /// <summary>A lock that is never released must not end the watch.</summary>
     private static readonly TimeSpan RoundTimeout = TimeSpan.FromMinutes(5);
 
-    private readonly Comparison _comparison = new(target) { TrustsRecords = true };
+    private readonly Comparison _comparison = new(target)
+    {
+        TrustsRecords = true,
+        OnPosition = (job, position, cancellationToken) => ListBeforeCreationAsync(target, job, position, cancellationToken),
+    };
 
     /// <summary>The jobs that need no comparison until their record shows other signs.</summary>
     private readonly Dictionary<string, Signs> _compared = [];
@@ -57,7 +61,8 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
         _ = Task.Run(() => watch.RunAsync(stopping), CancellationToken.None);
 
         IEnumerable<Subject> OfSet() => hosted.GetService<HostedJobSet>().Dispatcher.GetJobs()
-            .Where(job => job is { Election: not null, State: not null }).Select(job => new Subject(job.Election!, job.State));
+            .Where(job => job is { Election: not null, State: not null })
+            .Select(job => new Subject(job.Election!, job.State, job.Known.Rules?.Plan));
     }
 
     /// <summary>The job's own verdict reports what its record shows: a cursor in the future, and lost ticks.</summary>
@@ -76,6 +81,15 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
         (Difference.EffectsLost, _) => JobFinding.AdviceForLostTicks,
         _ => Advice,
     };
+
+    /// <summary>The first run would list these ticks too, but it may be a month away.</summary>
+    private static async Task ListBeforeCreationAsync(RepairTarget target, Subject job, long position, CancellationToken cancellationToken)
+    {
+        if (job.Plan is not { } plan || ReferenceEquals(List(job.State!), job.State)) return;
+        await new JobRepair(target, job, RepairChoices.None).ChangeAsync(losses: [], List, cancellationToken);
+
+        ScheduleState List(ScheduleState state) => OwedTicks.ListBeforeCreation(plan, state, position);
+    }
 
     private static HashSet<(string, string, long?)> KeysOf(Difference[] found) =>
         [.. found.Select(each => (each.Election, each.Kind, (each as Difference.EffectsLost)?.Lost.Ticks[^1]))];
@@ -124,7 +138,7 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
             found = await CompareAsync(found, others, cancellationToken);
         }
 
-        foreach (Subject job in jobs.Where(job => chosen.Contains(job.Election))) _compared[job.Election] = Signs.Of(job.State!, now);
+        foreach (Subject job in jobs.Where(job => chosen.Contains(job.Election))) _compared[job.Election] = Signs.Of(job, now);
         foreach (string gone in _compared.Keys.Except(present).ToArray()) _compared.Remove(gone);
 
         // The record may have changed before a loss could be listed.
@@ -150,7 +164,7 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
     private IEnumerable<string> Choose(Subject[] jobs, long now)
     {
         IEnumerable<Subject> due =
-            jobs.Where(job => !_compared.TryGetValue(job.Election, out Signs last) || last != Signs.Of(job.State!, now));
+            jobs.Where(job => !_compared.TryGetValue(job.Election, out Signs last) || last != Signs.Of(job, now));
         if (Time.GetElapsedTime(_sampledAt) >= SampleInterval)
         {
             _sampledAt = Time.GetTimestamp();
@@ -189,10 +203,13 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
         foreach (string ended in logged) Context.LogFaultEnded(ended);
     }
 
-    /// <summary>What a record shows of a restore or a wrong clock.</summary>
-    private readonly record struct Signs(long? LastLost, long? WentBackTo, bool IsAhead)
+    /// <summary>What a record shows of a loss, a restore or a wrong clock.</summary>
+    private readonly record struct Signs(long? LastLost, long? WentBackTo, bool IsAhead, long? OwedSince)
     {
-        public static Signs Of(ScheduleState state, long now) =>
-            new(LastLost: state.Lost?.Ticks[^1], WentBackTo: state.Commits?[0].UnrecordedAfter, IsAhead: state.NeedsReset(now));
+        public static Signs Of(Subject job, long now) => new(
+            LastLost: job.State!.Lost?.Ticks[^1],
+            WentBackTo: job.State.Commits?[0].UnrecordedAfter,
+            IsAhead: job.State.NeedsReset(now),
+            OwedSince: job.Plan is { OwesTicks: true } ? job.State.CreatedAt : null);
     }
 }

@@ -316,9 +316,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             throw new FenceException(
                 FenceProblem.FutureTick,
                 $"The job '{row.Scope}' has committed the tick {stored}, which is in the future by the database's clock, so all ticks "
-                + $"until then would be skipped. Nothing was written for {tick}. Check the clocks, and use `tenure repair`. "
-                + $"If you cannot, then run: DELETE FROM {row.Table.Positions.PositionName} "
-                + $"WHERE scope = '{Uri.EscapeDataString(row.Scope)}' AND kind = '{PositionTables.TickKind}';");
+                + $"until then would be skipped. Nothing was written for {tick}. Check the clocks, and use `tenure repair`.");
         }
 
         if (effect == TickEffect.Missing)

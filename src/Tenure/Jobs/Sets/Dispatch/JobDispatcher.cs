@@ -194,7 +194,8 @@ internal sealed partial class JobDispatcher
             if (Find(election) is { } other && other.Name != job)
             {
                 throw new LeaderElectionException(
-                    $"'{job}' and '{other.Name}' are two names of one job, which was renamed. Give the new job another name",
+                    $"'{job}' and '{other.Name}' are two names of one job, which was renamed. Remove one of the registrations, "
+                    + "or if they do different work, give the new one another name",
                     isTransient: false);
             }
 
