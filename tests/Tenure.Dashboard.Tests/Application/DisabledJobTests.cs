@@ -6,7 +6,7 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Dashboard.Tests.Application;
 
-/// <summary>The page of a replica that has the jobs' code, but leaves the runs to workers.</summary>
+/// <summary>The page of a replica that has the jobs' code, but leaves the runs to workers, or cannot run them.</summary>
 public sealed class DisabledJobTests
 {
     private const string LeapDay = "0 0 29 2 *";
@@ -46,7 +46,7 @@ public sealed class DisabledJobTests
             IsRequested: false, Runs: [])
         {
             Set = "shop",
-            FailedTicks = [0],
+            FailedRanges = [new(0)],
         };
         foreach (string name in names) await WriteAsync(name, late);
         ClockAhead clock = new();
@@ -64,7 +64,7 @@ public sealed class DisabledJobTests
         await CountsFailedTicksAsync(names.Length - 1);
 
         // A worker's run is not announced.
-        foreach (string name in names) await WriteAsync(name, late with { Next = ScheduleFormat.MaxInstant, FailedTicks = null });
+        foreach (string name in names) await WriteAsync(name, late with { Next = ScheduleFormat.MaxInstant, FailedRanges = null });
         // The page rightly trusts what the set has read a moment ago.
         clock.By = TimeSpan.FromSeconds(1);
 
@@ -72,6 +72,22 @@ public sealed class DisabledJobTests
 
         Task CountsFailedTicksAsync(int count) => Eventually.IsTrueAsync($"the set knows of {count} failed ticks", async token =>
             count.Equals((await health.CheckHealthAsync(token)).Entries.Values.Single().Data.GetValueOrDefault("failedTicks")));
+    }
+
+    [Fact]
+    public async Task A_job_that_waits_for_its_zone_shows_that_cause_although_it_is_overdue()
+    {
+        await WriteAsync("report", new(
+            LeapDay, "Asia/Vanished", Token: 1, Cursor: 0, Next: 1, Skipped: 0, RetryAt: null, IsPaused: false, ResumedAt: null,
+            IsRequested: false, Runs: []));
+        await using Replica replica = await Replica.StartAsync(builder => builder.Services
+            .AddShop(election => election.UseRecords((_, name) => _records.Open(name)))
+            .AddJob<IServiceProvider>("report", "@daily", Replica.Succeed)
+            .UseSchedule<IServiceProvider>("report", (_, _) => Task.FromResult<Schedule?>(new(LeapDay, "Asia/Vanished"))));
+
+        await Eventually.IsTrueAsync("the row shows the cause", async _ =>
+            (await replica.GetWithoutOutageAsync("state")).GetProperty("jobs").GetProperty("rows").EnumerateArray()
+                .Any(row => $"{row.GetProperty("note")}".StartsWith("it waits, because 'Asia/Vanished'", StringComparison.Ordinal)));
     }
 
     private TenureBuilder Add(WebApplicationBuilder builder, bool isEnabled) => builder.Services.UseInMemoryElections(_store).AddShop()
