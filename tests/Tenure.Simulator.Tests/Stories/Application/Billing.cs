@@ -1,0 +1,59 @@
+using Tenure.Simulator.World;
+
+namespace Tenure.Simulator.Tests.Stories;
+
+/// <summary>The job's work. It takes no time unless it hangs.</summary>
+internal sealed class Billing(Stage stage, RandomStream random)
+{
+    private readonly RunAudit _audit = new(stage.Ledger, stage.Findings);
+    private TaskCompletionSource? _released;
+
+    /// <summary>The share of the calls that throw.</summary>
+    public int FailurePermille { get; set; }
+
+    /// <summary>So many of the next calls end all processes, before or after their commit.</summary>
+    public int Crashes { get; set; }
+
+    public bool HangsNext { get; set; }
+
+    public Call? Hung { get; private set; }
+
+    public void Release()
+    {
+        Hung = null;
+        _released!.SetResult();
+    }
+
+    public async Task RunAsync(Tick tick)
+    {
+        stage.Findings.Tell($"  run of {tick.Time:s} #{tick.Attempt}{(tick.IsRerun ? ", again" : tick.IsManual ? ", manual" : "")}");
+        if (_audit.Begin(tick) is not { } call) return;
+        if (Crashes > 0) await CrashAsync(call);
+        if (HangsNext)
+        {
+            stage.Findings.Tell("    hangs");
+            (HangsNext, Hung, _released) = (false, call, new());
+            await _released.Task;
+        }
+
+        call.Ended = stage.Now;
+        if (!call.Tick.IsCommitted && random.Chance(FailurePermille))
+        {
+            stage.Findings.Tell("    throws");
+            throw new IOException("The mail server does not respond.");
+        }
+
+        _audit.Commit(call);
+        call.HasSucceeded = true;
+    }
+
+    private Task CrashAsync(Call call)
+    {
+        Crashes--;
+        bool commits = random.Chance(400);
+        if (commits) _audit.Commit(call);
+        stage.Note(commits ? "crash after a commit" : "crash before a commit");
+        stage.Kill();
+        return new TaskCompletionSource().Task;
+    }
+}
