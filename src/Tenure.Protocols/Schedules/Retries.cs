@@ -27,9 +27,9 @@ internal static class Retries
         RunState last = state.Last!;
         bool isLate = last.EndedBy is { } ended && IsLate(plan, Math.Max(state.RetryAt!.Value, ended), now);
 
-        // After an outage, the retry and the tick that is due would both serve the present period.
-        bool isOvertaken = plan.IgnoresTick && plan.RunnableTicksOf(state).NextAfter(state.Cursor) <= now;
-        return (isLate && (plan.Missed == MissedPolicy.None || isOvertaken))
+        // After an outage or a long run, the retry and the tick that is due would both serve the present period.
+        bool isOvertaken = plan.IgnoresTick && IsLate(plan, last.Tick, now) && plan.RunnableTicksOf(state).NextAfter(state.Cursor) <= now;
+        return (isLate && plan.Missed == MissedPolicy.None) || isOvertaken
             || state.IsSwitchedOff(last) || IsSuperseded(plan, state, last, now);
     }
 

@@ -1,0 +1,28 @@
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Protocols.Tests.Schedules;
+
+// Runs of two ticks that would serve one period.
+public sealed partial class JobSchedulerTests
+{
+    private static SchedulePlan WithoutTick => CatchingUp with { Missed = MissedPolicy.Latest, IgnoresTick = true };
+
+    [Fact]
+    public void A_job_without_its_tick_gives_up_an_interrupted_run_once_a_later_tick_is_due()
+    {
+        Begin(Create(WithoutTick with { Attempts = 3 }), Hour);
+
+        Work(Leader(), (3 * Hour) + (2 * Minute));
+
+        StartedHours.ShouldBe([3]);
+        FailedHours.ShouldBe([1, 2]);
+    }
+
+    /// <summary>An atomic job with a tick at this minute of each hour.</summary>
+    private static SchedulePlan AtMinute(long minute) => CatchingUp with
+    {
+        Expression = $"{minute}",
+        NextAfter = after => ((after + Hour - (minute * Minute)) / Hour * Hour) + (minute * Minute),
+        Parse = (expression, _) => new(expression == "never" ? _ => null : AtMinute(long.Parse(expression)).NextAfter),
+    };
+}
