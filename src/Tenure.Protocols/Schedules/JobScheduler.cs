@@ -237,6 +237,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
 
     private ScheduleStep.Write StartOrSkip(ScheduleState state, long due, long now)
     {
+        if (OwedTicks.TrySkipServed(plan, state, due) is { } served) return Write(served, now);
         long missedUpTo = DueUpTo(state, now - plan.Grace);
         ScheduleState limited = OwedTicks.LimitCatchUp(plan, state, missedUpTo, oldUpTo: now - OwedTicks.CatchUpTime);
         if (!ReferenceEquals(limited, state)) return Advance(limited, now) as ScheduleStep.Write ?? Write(limited, now);

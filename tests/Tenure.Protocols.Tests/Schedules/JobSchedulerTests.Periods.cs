@@ -18,6 +18,18 @@ public sealed partial class JobSchedulerTests
         FailedHours.ShouldBe([1, 2]);
     }
 
+    [Fact]
+    public void A_rerun_of_a_job_without_its_tick_replaces_the_tick_that_waits_behind_it()
+    {
+        FailHours(1, 1, WithoutTick);
+        Request(TickSpan.All);
+
+        Work(Leader(), (2 * Hour) + (2 * Minute));
+
+        StartedHours.ShouldBe([1]);
+        _record!.FailedRanges.ShouldBe([new(2 * Hour) { IsInDoubt = true }]);
+    }
+
     /// <summary>An atomic job with a tick at this minute of each hour.</summary>
     private static SchedulePlan AtMinute(long minute) => CatchingUp with
     {

@@ -76,6 +76,13 @@ internal static class OwedTicks
         return Skips.Add(state with { Cursor = run.Tick }, new SkippedRange(SkipReason.ScheduleChanged, run.Tick, run.Tick, Count: 1));
     }
 
+    /// <summary>A rerun of a job without its tick serves the present, also for the ticks that wait. Returns null if none has.</summary>
+    public static ScheduleState? TrySkipServed(SchedulePlan plan, ScheduleState state, long due) =>
+        plan.IgnoresTick && state.Runs.FirstOrDefault(run => run is { IsRerun: true, Status: not RunStatus.Failed })?.Started is { } served
+        && served >= due
+            ? RepeatedEffects.Mark(plan, Skips.UpTo(plan, ListUpTo(plan, state, served), served, SkipReason.Missed))
+            : null;
+
     /// <summary>
     /// After a restore, ticks beyond the cursor are known to have run. They are listed as lost, and their emails repeat only if an
     /// operator asks for that.
