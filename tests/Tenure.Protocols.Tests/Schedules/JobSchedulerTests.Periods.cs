@@ -30,6 +30,16 @@ public sealed partial class JobSchedulerTests
         _record!.FailedRanges.ShouldBe([new(2 * Hour) { IsInDoubt = true }]);
     }
 
+    [Fact]
+    public void A_last_attempt_that_is_interrupted_puts_the_other_ticks_of_its_period_in_doubt()
+    {
+        Begin(FailHours(1, 1, WithoutTick), 2 * Hour);
+
+        Work(Leader(), (2 * Hour) + Minute);
+
+        _record!.FailedRanges.ShouldBe([new(Hour) { IsInDoubt = true }, new(2 * Hour)]);
+    }
+
     /// <summary>An atomic job with a tick at this minute of each hour.</summary>
     private static SchedulePlan AtMinute(long minute) => CatchingUp with
     {

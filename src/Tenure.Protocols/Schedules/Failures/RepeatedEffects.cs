@@ -12,16 +12,21 @@ internal static class RepeatedEffects
         if (!plan.IsAtomic || state.FailedRanges is null) return state;
         TickSequence ticks = plan.TicksOf(state with { Backlog = null });
         TickSequence? former = state.Change is { } change ? plan.TicksOf(change.FormerExpression, change.FormerTimeZone) : null;
-        foreach (RunState success in Successes(state))
+        foreach (RunState run in PossibleEffects(state))
         {
             // Planned ticks have a period each, and a requested one shares that of the planned tick before it.
-            long end = success.Ended ?? success.Started;
+            long end = run.Ended ?? run.Started;
             TickSpan period = plan.IgnoresTick
-                ? new(0, success.Started)
-                : new(ticks.Previous(success.Tick) ?? 0, Math.Min(end, (ticks.NextAfter(success.Tick) ?? long.MaxValue) - 1));
-            bool servesAll = plan.IgnoresTick || !IsPlanned(success.Tick);
-            state = FailedTicks.Change(state, period, plan.TicksOf, range =>
-                servesAll || (range.End is null && !IsPlanned(range.First)) ? range with { IsInDoubt = true } : range);
+                ? new(0, run.Started)
+                : new(ticks.Previous(run.Tick) ?? 0, Math.Min(end, (ticks.NextAfter(run.Tick) ?? long.MaxValue) - 1));
+            bool servesAll = plan.IgnoresTick || !IsPlanned(run.Tick);
+
+            // The database itself refuses a second commit of the run's own tick.
+            foreach (TickSpan others in new[] { period with { To = run.Tick - 1 }, period with { From = run.Tick + 1 } })
+            {
+                state = FailedTicks.Change(state, others, plan.TicksOf, range =>
+                    servesAll || (range.End is null && !IsPlanned(range.First)) ? range with { IsInDoubt = true } : range);
+            }
         }
 
         return state;
@@ -54,6 +59,11 @@ internal static class RepeatedEffects
         if (state.IgnoresTick && Successes(state).All(run => run.Tick != tick)) state = FailedTicks.Add(state, [tick], parse);
         return allowsRepeats ? FailedTicks.Change(state, new(tick, tick), parse, range => range with { AllowsRepeats = true }) : state;
     }
+
+    /// <summary>An interrupted run may have committed. Another attempt would show that, so only a tick's last one counts.</summary>
+    private static IEnumerable<RunState> PossibleEffects(ScheduleState state) => state.Runs.DistinctBy(run => run.Tick)
+        .Where(run => run.Status == RunStatus.Interrupted && !FailedTicks.Open(state).Contains(run.Tick))
+        .Concat(Successes(state));
 
     private static IEnumerable<RunState> Successes(ScheduleState state) => state.Runs.Where(run => run.Status == RunStatus.Succeeded);
 }
