@@ -40,6 +40,37 @@ public sealed partial class JobSchedulerTests
         _record!.FailedRanges.ShouldBe([new(Hour) { IsInDoubt = true }, new(2 * Hour)]);
     }
 
+    [Fact]
+    public void A_job_that_is_switched_off_after_another_change_keeps_its_failed_ticks_out_of_doubt()
+    {
+        Work(FailHours(1, 1, AtMinute(0)), 2 * Hour);
+
+        ChangeTo(AtMinute(10), (2 * Hour) + (20 * Minute));
+        ChangeTo(AtMinute(10) with { Expression = "never", NextAfter = _ => null }, (2 * Hour) + (30 * Minute));
+
+        _record!.FailedRanges.ShouldBe([new(Hour)]);
+    }
+
+    [Fact]
+    public void A_requested_run_after_a_change_serves_the_last_tick_of_the_former_schedule()
+    {
+        FailHours(1, 1, AtMinute(0));
+        JobScheduler leader = ChangeTo(AtMinute(10), Hour + (20 * Minute));
+
+        _record = _record!.Request();
+        Work(leader, Hour + (30 * Minute));
+
+        _record.FailedRanges.ShouldBe([new(Hour) { IsInDoubt = true }]);
+    }
+
+    private JobScheduler ChangeTo(SchedulePlan plan, long now)
+    {
+        _plan = plan;
+        JobScheduler leader = Leader();
+        Work(leader, now);
+        return leader;
+    }
+
     /// <summary>An atomic job with a tick at this minute of each hour.</summary>
     private static SchedulePlan AtMinute(long minute) => CatchingUp with
     {

@@ -15,11 +15,11 @@ internal static class RepeatedEffects
         foreach (RunState run in PossibleEffects(state))
         {
             // Planned ticks have a period each, and a requested one shares that of the planned tick before it.
-            long end = run.Ended ?? run.Started;
-            TickSpan period = plan.IgnoresTick
-                ? new(0, run.Started)
-                : new(ticks.Previous(run.Tick) ?? 0, Math.Min(end, (ticks.NextAfter(run.Tick) ?? long.MaxValue) - 1));
-            bool servesAll = plan.IgnoresTick || !IsPlanned(run.Tick);
+            TickSequence own = former?.Has(run.Tick) == true && !ticks.Has(run.Tick) ? former : ticks;
+            bool servesAll = plan.IgnoresTick || (run.IsManual && !own.Has(run.Tick));
+            long end = Math.Min(run.Ended ?? run.Started, (own.NextAfter(run.Tick) ?? long.MaxValue) - 1);
+            TickSpan period = plan.IgnoresTick ? new(0, run.Started) : new(servesAll ? StartOf(run.Tick) : run.Tick, end);
+            if (!servesAll && !own.Has(run.Tick)) continue;
 
             // The database itself refuses a second commit of the run's own tick.
             foreach (TickSpan others in new[] { period with { To = run.Tick - 1 }, period with { From = run.Tick + 1 } })
@@ -32,6 +32,11 @@ internal static class RepeatedEffects
         return state;
 
         bool IsPlanned(long tick) => ticks.Has(tick) || former?.Has(tick) == true;
+
+        // Until the new schedule has had a tick, the one before can be the former schedule's.
+        long StartOf(long requested) => ticks.Previous(requested) is { } start && state.Change?.Expected is null
+            ? start
+            : new[] { ticks.Previous(requested), former?.Previous(requested) }.Min() ?? 0;
     }
 
     /// <summary>Whether a run of this tick, which need not be listed, could repeat an effect that the database does not refuse.</summary>
