@@ -22,10 +22,16 @@ internal static class Periods
 
     private static readonly int FirstDay = new DateOnly(1970, 1, 1).DayNumber;
 
-    /// <summary>Whether an interval is one unit. Daylight saving time changes the length of a day by an hour.</summary>
-    public static bool IsUnit(long interval) =>
-        interval == Hour || Math.Abs(interval - Day) <= Hour || Math.Abs(interval - (7 * Day)) <= Hour
-        || ((interval + Hour) / Day) is (>= 28 and <= 31) or 365 or 366;
+    /// <summary>Returns null unless the interval is one unit. Daylight saving time changes the length of a day by an hour.</summary>
+    public static PeriodUnit? UnitOf(long interval) => ((interval + Hour) / Day) switch
+    {
+        _ when interval == Hour => PeriodUnit.Hour,
+        _ when Math.Abs(interval - Day) <= Hour => PeriodUnit.Day,
+        _ when Math.Abs(interval - (7 * Day)) <= Hour => PeriodUnit.Week,
+        >= 28 and <= 31 => PeriodUnit.Month,
+        365 or 366 => PeriodUnit.Year,
+        _ => null,
+    };
 
     /// <summary>Later periods have higher numbers.</summary>
     /// <param name="unit">The kind of period.</param>

@@ -71,6 +71,24 @@ public sealed partial class JobSchedulerTests
         return leader;
     }
 
+    [Theory]
+    [InlineData(70)]
+    [InlineData(50)]
+    public void Making_up_for_a_pause_gives_no_period_a_tick_of_each_schedule(long pausedAt)
+    {
+        JobScheduler leader = Create(AtMinute(0));
+        if (pausedAt > 60) Work(leader, Hour);
+        _record = _record!.Pause(pausedAt * Minute);
+        leader = ChangeTo(AtMinute(40), Hour + (20 * Minute));
+        _record = _record.Resume(Hour + (50 * Minute));
+        Work(leader, Hour + (50 * Minute));
+
+        _record = RangeRequests.RequestPaused(_record, TickSpan.All, allowsRepeats: false, _plan.TicksOf).State;
+        Work(Leader(), Hour + (51 * Minute));
+
+        _started.ShouldBe([(Hour, 1)]);
+    }
+
     /// <summary>An atomic job with a tick at this minute of each hour.</summary>
     private static SchedulePlan AtMinute(long minute) => CatchingUp with
     {

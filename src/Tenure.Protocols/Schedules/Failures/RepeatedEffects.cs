@@ -29,7 +29,7 @@ internal static class RepeatedEffects
             }
         }
 
-        return state;
+        return former is null ? state : MarkSecondTicks(plan, state, [ticks, former]);
 
         bool IsPlanned(long tick) => ticks.Has(tick) || former?.Has(tick) == true;
 
@@ -63,6 +63,27 @@ internal static class RepeatedEffects
     {
         if (state.IgnoresTick && Successes(state).All(run => run.Tick != tick)) state = FailedTicks.Add(state, [tick], parse);
         return allowsRepeats ? FailedTicks.Change(state, new(tick, tick), parse, range => range with { AllowsRepeats = true }) : state;
+    }
+
+    /// <summary>
+    /// A change can give an hour, day, week, month or year a tick of each schedule. The second is skipped when it comes, but a pause or an
+    /// outage can bring either into the list.
+    /// </summary>
+    private static ScheduleState MarkSecondTicks(SchedulePlan plan, ScheduleState state, TickSequence[] schedules)
+    {
+        long? interval = schedules.Min(ticks => ticks.NextAfter(state.Cursor) is { } next ? ticks.NextAfter(next) - next : null);
+        if (Periods.UnitOf(interval ?? 0) is not { } unit) return state;
+        long? coming = schedules[0].NextAfter(state.Cursor) is var first && first != state.Change!.Repeats?.Later ? first : null;
+        long[] served = [.. PossibleEffects(state).Where(run => run.IsRerun || !run.IsManual).Select(run => run.Tick), coming ?? 0];
+        foreach (long tick in state.FailedRanges!.SelectMany(range => new[] { range.First, range.Last }).Distinct())
+        {
+            if (served.Any(other => other != tick && Math.Abs(other - tick) < 2 * interval && PeriodOf(other) == PeriodOf(tick)))
+                state = FailedTicks.Change(state, new(tick, tick), plan.TicksOf, range => range with { IsInDoubt = true });
+        }
+
+        return state;
+
+        long PeriodOf(long tick) => Periods.NumberOf(unit, tick, plan.ToLocal(state.TimeZone, tick));
     }
 
     /// <summary>An interrupted run may have committed. Another attempt would show that, so only a tick's last one counts.</summary>
