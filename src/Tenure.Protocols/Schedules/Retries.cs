@@ -37,6 +37,12 @@ internal static class Retries
     public static bool IsDropped(SchedulePlan plan, RerunState rerun, long now) =>
         rerun.Attempt > 1 && plan.Missed == MissedPolicy.None && IsLate(plan, Math.Max(rerun.DueAt, rerun.Since), now);
 
+    /// <summary>When the retry that waits starts under a new schedule.</summary>
+    public static long? BeforeNextTick(SchedulePlan plan, ScheduleState state, long now) =>
+        plan.NextAfter(now) - plan.RetryDelay is { } latest && latest < state.RetryAt && WaitsOutOutage(plan, state.Last!)
+            ? latest
+            : state.RetryAt;
+
     /// <summary>Whether the next attempt waits for longer than <see cref="SchedulePlan.RetryDelay"/> asks for.</summary>
     public static bool WaitsOutOutage(SchedulePlan plan, RunState failed) =>
         plan.WaitsOutOutages && failed is { UsedAttempts: >= 2, IsManual: false };

@@ -58,6 +58,7 @@ internal static class ScheduleChange
             Cursor = Math.Max(state.Cursor, from),
             // If they are too many to store, the new schedule counts from the first of them, so that none is lost.
             Backlog = kept.Length is > 0 and <= Backlog.MaxTicks ? new Backlog(kept, until) : null,
+            RetryAt = Retries.BeforeNextTick(plan, state, now),
             NextDelay = state.Next > now ? 0 : state.NextDelay,
             Uncounted = wantedSince > state.Cursor ? new UncountedSpan(state.Cursor, wantedSince) : null,
             Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition, shift.Expected),

@@ -89,6 +89,18 @@ public sealed partial class JobSchedulerTests
         _started.ShouldBe([(Hour, 1)]);
     }
 
+    [Fact]
+    public void A_third_attempt_starts_before_the_first_tick_of_a_new_schedule()
+    {
+        JobScheduler leader = Create(AtMinute(58) with { Attempts = 3, RetryDelay = 10_000, WaitsOutOutages = true });
+        Work(leader, 58 * Minute, RunStatus.Failed);
+        Work(leader, (58 * Minute) + 10_000, RunStatus.Failed);
+
+        ChangeTo(AtMinute(1) with { Attempts = 3, RetryDelay = 10_000, WaitsOutOutages = true }, 59 * Minute);
+
+        _record!.RetryAt.ShouldBe((61 * Minute) - 10_000);
+    }
+
     /// <summary>An atomic job with a tick at this minute of each hour.</summary>
     private static SchedulePlan AtMinute(long minute) => CatchingUp with
     {
