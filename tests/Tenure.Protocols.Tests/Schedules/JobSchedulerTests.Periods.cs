@@ -101,6 +101,19 @@ public sealed partial class JobSchedulerTests
         _record!.RetryAt.ShouldBe((61 * Minute) - 10_000);
     }
 
+    [Fact]
+    public void Dismissing_the_last_tick_ends_the_failure_of_its_rerun_also_after_a_change()
+    {
+        JobScheduler leader = FailHours(1, 1, AtMinute(0));
+        Request(TickSpan.All);
+        Work(leader, Hour + Minute, RunStatus.Failed);
+        ChangeTo(AtMinute(10), Hour + (20 * Minute));
+
+        _record = FailedTicks.Dismiss(_record!, new(Hour, Hour), _plan.TicksOf);
+
+        Condition.IsFailing.ShouldBeFalse();
+    }
+
     /// <summary>An atomic job with a tick at this minute of each hour.</summary>
     private static SchedulePlan AtMinute(long minute) => CatchingUp with
     {

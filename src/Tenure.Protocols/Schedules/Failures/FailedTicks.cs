@@ -112,7 +112,7 @@ internal static class FailedTicks
 
         // The mark covers all older runs, so the rerun of an old tick gets it only if later ticks are dismissed too.
         RunState? newest = state.Runs.Skip(unseenRuns).FirstOrDefault(
-            run => run.Status != RunStatus.Running && span.Contains(run.Tick) && (!run.IsRerun || span.To >= state.Cursor));
+            run => run.Status != RunStatus.Running && span.Contains(run.Tick) && (!state.IsBackfill(run) || span.To >= state.Cursor));
         return state with { Runs = [.. state.Runs.Select(run => run == newest ? run with { IsDismissed = true } : run)] };
     }
 
