@@ -10,7 +10,7 @@ public sealed class StorySeedTests(ITestOutputHelper output) : SeedSuite(finder:
     private const string Variable = "TENURE_STORIES";
 
     /// <summary>So many of the shortest stories of each kind of finding are told.</summary>
-    private const int ToldFindings = 3;
+    private const int ToldFindings = 14;
 
     private protected override ulong[] KnownSeeds => [];
 

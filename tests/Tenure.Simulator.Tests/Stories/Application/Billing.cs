@@ -1,3 +1,5 @@
+using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
 using Tenure.Simulator.World;
 
 namespace Tenure.Simulator.Tests.Stories;
@@ -7,6 +9,9 @@ internal sealed class Billing(Stage stage, RandomStream random)
 {
     private readonly RunAudit _audit = new(stage.Ledger, stage.Findings);
     private TaskCompletionSource? _released;
+
+    /// <summary>The last tick in the database of an atomic job. Each run reports it to the library, as a claim does.</summary>
+    private long _position = CommitHistory.NoTick;
 
     /// <summary>The share of the calls that throw.</summary>
     public int FailurePermille { get; set; }
@@ -28,7 +33,10 @@ internal sealed class Billing(Stage stage, RandomStream random)
     {
         stage.Findings.Tell($"  run of {tick.Time:s} #{tick.Attempt}{(tick.IsRerun ? ", again" : tick.IsManual ? ", manual" : "")}");
         if (_audit.Begin(tick) is not { } call) return;
-        if (Crashes > 0) await CrashAsync(call);
+        TickAttempt? claim = stage.Kind.IsAtomic ? TickAttempt.Of(tick) : null;
+        FoundPosition found = new(Database: 1, _position);
+        claim?.OnPosition(found);
+        if (Crashes > 0) await CrashAsync(call, tick);
         if (HangsNext)
         {
             stage.Findings.Tell("    hangs");
@@ -43,15 +51,22 @@ internal sealed class Billing(Stage stage, RandomStream random)
             throw new IOException("The mail server does not respond.");
         }
 
-        _audit.Commit(call);
+        Commit(call, tick);
+        claim?.OnPosition(found with { IsCommitted = true });
         call.HasSucceeded = true;
     }
 
-    private Task CrashAsync(Call call)
+    private void Commit(Call call, Tick tick)
+    {
+        _position = Math.Max(_position, tick.Time.ToUnixTimeMilliseconds());
+        _audit.Commit(call);
+    }
+
+    private Task CrashAsync(Call call, Tick tick)
     {
         Crashes--;
         bool commits = random.Chance(400);
-        if (commits) _audit.Commit(call);
+        if (commits) Commit(call, tick);
         stage.Note(commits ? "crash after a commit" : "crash before a commit");
         stage.Kill();
         return new TaskCompletionSource().Task;

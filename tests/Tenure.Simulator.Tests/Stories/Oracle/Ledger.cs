@@ -88,6 +88,7 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
 
         bool keepsUnit = rhythm.Unit == Rhythm.Unit;
         if (!keepsUnit && _periods.TryGetValue(Rhythm.StartOf(Now), out Period? present)) present.IsCutShort = true;
+        bool takesTickAway = keepsUnit && Rhythm.TickAround(Now) > Now;
         Rhythm = rhythm;
         if (rhythm.Unit == Unit.Never)
         {
@@ -98,7 +99,7 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
         _isNextOptional |= _unit != Unit.Never && rhythm.Unit != _unit;
         if (rhythm.Unit != _unit) _periods.Clear();
         _unit = rhythm.Unit;
-        AddStandIn(keepsUnit);
+        AddStandIn(takesTickAway);
     }
 
     public KnownTick AddManual(DateTime time)
@@ -107,7 +108,7 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
         return Add(new(time, Duty.Manual, period) { IsDecided = true, HasConsent = period.ServedBy is not null });
     }
 
-    private void AddStandIn(bool keepsUnit)
+    private void AddStandIn(bool takesTickAway)
     {
         DateTime passed = Rhythm.AtOrBefore(Now);
         if (_byTime.ContainsKey(passed)) return;
@@ -115,7 +116,7 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
         bool isInPause = Pauses.Exists(pause => pause.From < passed && !(pause.To < passed));
         Period period = PeriodOf(passed);
         if (!isInPresentPeriod && period.Ticks.Count > 0) return;
-        bool isOwed = keepsUnit && isInPresentPeriod && passed > _existsSince && !isInPause && !IsPaused;
+        bool isOwed = takesTickAway && isInPresentPeriod && passed > _existsSince && !isInPause && !IsPaused;
         KnownTick standIn = Add(new(passed, Duty.StandIn, period) { IsOptional = !isOwed, IsDecided = true });
         _planned.Insert(_planned.FindLastIndex(tick => tick.Time < passed) + 1, standIn);
     }

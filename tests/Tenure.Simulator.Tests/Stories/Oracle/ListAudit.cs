@@ -54,6 +54,7 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
     {
         tick.IsDecided = true;
         if (tick is not { Duty: Duty.Owed, HasRun: false, IsOptional: false, IsGivenUp: false }) return;
+        if (Kind.ServesPresent && ledger.Calls.Exists(call => call.IsRerun && call.Started > tick.Time && MayHaveCommitted(call))) return;
         if (Kind.IsAtomic && Others(tick).Any(other => other.HasRun || IsOnRecord(other))) findings.Reach("second tick of a period skipped");
         else if (tick.Time >= ledger.AttendedSince || RunAudit.IsStillOwed(ledger, tick, TimeSpan.FromSeconds(1)))
             findings.Report("not-run", $"{tick} was certainly owed, but has not run");
@@ -101,9 +102,15 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
     private static IEnumerable<KnownTick> Others(KnownTick tick) =>
         tick.Period.Ticks.Where(other => other != tick && other.Duty != Duty.Manual);
 
-    /// <summary>A run whose process has ended may have committed, for all that the library knows.</summary>
-    private bool MayBeServed(KnownTick tick) => Kind.IsAtomic && ledger.Calls.Exists(call =>
-        call.Tick != tick && (call.HasSucceeded || call.Ended is null) && (call.Tick.Period == tick.Period
+    /// <summary>The library cannot know that of a run whose process has ended.</summary>
+    private static bool MayHaveCommitted(Call call) => call.HasSucceeded || call.Ended is null;
+
+    private bool MayBeServed(KnownTick tick) =>
+        Kind.IsAtomic && (tick.Period.Ticks.Any(other => other.Duty != Duty.Manual && other.Time > tick.Time)
+            || ledger.HasTickToCome(tick.Period) || IsServedByRun(tick));
+
+    private bool IsServedByRun(KnownTick tick) => ledger.Calls.Exists(call =>
+        call.Tick != tick && MayHaveCommitted(call) && (call.Tick.Period == tick.Period
             || (Kind.ServesPresent && call.Started >= tick.Time)
             || (tick.Duty == Duty.Manual && call.Tick.Time <= tick.Time)
             || (call.Tick.Duty == Duty.Manual && call.Tick.Time >= tick.Time && ledger.Rhythms.Count > 1)));
