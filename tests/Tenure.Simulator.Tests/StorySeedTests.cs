@@ -9,8 +9,8 @@ public sealed class StorySeedTests(ITestOutputHelper output) : SeedSuite(finder:
 {
     private const string Variable = "TENURE_STORIES";
 
-    /// <summary>So many of the shortest stories of each kind of finding are told.</summary>
-    private const int ToldFindings = 14;
+    /// <summary>So many of the shortest stories of each kind of finding are printed.</summary>
+    private const int MaxNarrated = 5;
 
     private protected override ulong[] KnownSeeds => [];
 
@@ -19,12 +19,12 @@ public sealed class StorySeedTests(ITestOutputHelper output) : SeedSuite(finder:
         "deployment", "rollback", "rename", "disabling", "job undeclared", "copy", "schedule deployed", "schedule edited", "outage",
         "store outage", "long failure", "crash after a commit", "tenant returns", "resume", "run now", "follow the advice",
         "missed tick runs", "listed tick runs", "paused tick runs", "third attempt waits", "range in doubt is refused",
-        "listed without a run: Owed", "listed without a run: StandIn", "second tick of a period skipped", "over 100 ticks listed",
+        "listed without a run: Owed", "listed without a run: Substitute", "second tick of a period skipped",
         "Degraded: the job has a listed tick", "Degraded: the job is failing", "Degraded: a run hangs",
-        "Healthy with a plain job's failed tick",
+        "Degraded: the job has an unusable schedule", "Healthy with a plain job's failed tick",
     ];
 
-    /// <summary>The variable has a range, such as <c>1..10000</c>, or one seed, whose story is then told.</summary>
+    /// <summary>The variable has a range, such as <c>1..10000</c>, or one seed, whose story is then printed.</summary>
     [Fact]
     [Trait("Category", "All")]
     public void The_chosen_stories_have_no_finding()
@@ -38,10 +38,10 @@ public sealed class StorySeedTests(ITestOutputHelper output) : SeedSuite(finder:
         }
 
         output.WriteLine($"{ends[^1] - ends[0] + 1} stories in {Stopwatch.GetElapsedTime(began).TotalSeconds:0} s");
-        foreach (IGrouping<string, SimulationResult> alike in failed.GroupBy(result => result.Violation!.Checker).Where(_ => ends.Length > 1))
+        foreach (var alike in failed.Where(_ => ends.Length > 1).GroupBy(result => result.Violation!.Checker))
         {
             output.WriteLine($"{alike.Key} in {alike.Count()} stories: {string.Join(' ', alike.Select(result => result.Seed).Take(20))}");
-            foreach (SimulationResult result in alike.OrderBy(result => result.Events).Take(ToldFindings))
+            foreach (SimulationResult result in alike.OrderBy(result => result.Events).Take(MaxNarrated))
             {
                 output.WriteLine($"{Variable}={result.Seed}");
                 JobStory.Run(result.Seed, output.WriteLine);

@@ -39,7 +39,7 @@ internal sealed class JobStory
 
     private SimulationResult Run()
     {
-        _stage.Findings.Tell(_stage.Kind.ToString());
+        _stage.Findings.Narrate(_stage.Kind.ToString());
         Wait(_random.Between(TimeSpan.Zero, TimeSpan.FromDays(60)));
         Deploy("first deployment", Release);
         Audit();
@@ -73,7 +73,7 @@ internal sealed class JobStory
         () => OperateIfAttended(_operator.RunNow),
         () => OperateIfAttended(_operator.CancelRetry),
         () => OperateIfAttended(_operator.RunLastPause),
-        RepairWithRunNow, PauseForAWhile,
+        RepairWithRunNow, PauseForAWhile, BreakSchedule,
     ];
 
     /// <summary>Whatever has happened, the advice must lead to a Healthy host with an empty list.</summary>
@@ -100,12 +100,13 @@ internal sealed class JobStory
         JobStatus before = _stage.Status;
         if (_stage.IsAttended) _stage.WaitUntil(_stage.Now);
         JobStatus? status = _stage.IsAttended ? _stage.Status : null;
-        if (_stage.Findings.IsTold) _stage.Findings.Tell($"  {Describe(_stage.Status)}; {string.Join("; ", responses.SelectMany(all => all))}");
+        if (_stage.Findings.IsNarrated)
+            _stage.Findings.Narrate($"  {Describe(_stage.Status)}; {string.Join("; ", responses.SelectMany(all => all))}");
         if (status is not null) new ListAudit(Ledger, _stage.Findings, status).Check();
 
         // A retry may have begun during the probe.
         bool isSteady = before.Runs is not [var last, ..] || (last.Result != RunResult.Running && before == _stage.Status);
-        if (isSteady) responses.ForEach(problems => _health.Check(status, problems));
+        if (isSteady) responses.ForEach(problems => _health.Check(status, _stage.IsScheduleBroken, problems));
     }
 
     private static string Describe(JobStatus status) => $"listed: [{string.Join(", ", status.FailedRanges.Select(range =>
@@ -162,7 +163,8 @@ internal sealed class JobStory
 
     private void RollBack()
     {
-        if (_former.TryPop(out Release? former)) Deploy("rollback", _stage.Kind.HasTenants ? former with { Rhythm = Release.Rhythm } : former);
+        if (_former.TryPop(out Release? former))
+            Deploy("rollback", _stage.Kind.HasTenants ? former with { Rhythm = Release.Rhythm } : former);
     }
 
     private void Restore()
@@ -183,6 +185,19 @@ internal sealed class JobStory
 
         _stage.Note("schedule edited", edited.Rhythm);
         _stage.Release = edited;
+        _stage.IsScheduleBroken = false;
+
+        // Whichever replica first reads an edit may store it, so one that is made without a worker is followed by a worker.
+        if (_stage.IsHeld || Ledger.HasLeft) _stage.Refresh();
+        else Restore();
+    }
+
+    /// <summary>The job must keep its last valid schedule, also after a restart, and never get the declared one.</summary>
+    private void BreakSchedule()
+    {
+        if (!_stage.Kind.HasTenants || !_stage.IsHeld) return;
+        _stage.Note("unusable schedule");
+        _stage.IsScheduleBroken = true;
         _stage.Refresh();
     }
 
@@ -190,6 +205,7 @@ internal sealed class JobStory
     {
         if (!_stage.Kind.HasTenants || !_stage.IsUp || Release.Presence != Presence.Enabled) return;
         _stage.Note(Ledger.HasLeft ? "tenant returns" : "tenant leaves");
+        _stage.IsScheduleBroken = false;
         if (Ledger.HasLeft) Ledger.Return();
         else Ledger.Leave();
         Ledger.Attend();

@@ -11,7 +11,9 @@ internal sealed class Operator(Stage stage, RandomStream random)
     private int MaxReruns => random.Chance(30) ? 150 : 6;
 
     private KeyValuePair<DateTime, FailedTickRange>[] Listed =>
-        [.. ListAudit.Read(Ledger, stage.Findings, stage.Status).Where(each => Ledger.Find(each.Key) is not null).OrderBy(each => each.Key)];
+    [
+        .. ListAudit.Read(Ledger, stage.Findings, stage.Status).Where(each => Ledger.Find(each.Key) is not null).OrderBy(each => each.Key),
+    ];
 
     public void PauseOrResume()
     {
@@ -60,7 +62,7 @@ internal sealed class Operator(Stage stage, RandomStream random)
     {
         if (Ledger.Pauses is not [.., (var from, { } to)]) return;
         KnownTick[] ticks = [.. Ledger.Planned.Where(tick =>
-            tick is { Duty: Duty.Paused or Duty.StandIn, WasRequested: false } && tick.Time > from && tick.Time < to)];
+            tick is { Duty: Duty.Paused or Duty.Substitute, WasRequested: false } && tick.Time > from && tick.Time < to)];
         if (ticks is [] || ticks.Length > MaxReruns || ticks.Any(tick => !tick.IsDecided)) return;
         stage.Note("run the ticks of a pause");
         Array.ForEach(ticks, tick => tick.IsRequested = true);

@@ -31,7 +31,7 @@ internal sealed class Billing(Stage stage, RandomStream random)
 
     public async Task RunAsync(Tick tick)
     {
-        stage.Findings.Tell($"  run of {tick.Time:s} #{tick.Attempt}{(tick.IsRerun ? ", again" : tick.IsManual ? ", manual" : "")}");
+        stage.Findings.Narrate($"  run of {tick.Time:s} #{tick.Attempt}{(tick.IsRerun ? ", again" : tick.IsManual ? ", manual" : "")}");
         if (_audit.Begin(tick) is not { } call) return;
         TickAttempt? claim = stage.Kind.IsAtomic ? TickAttempt.Of(tick) : null;
         FoundPosition found = new(Database: 1, _position);
@@ -39,7 +39,7 @@ internal sealed class Billing(Stage stage, RandomStream random)
         if (Crashes > 0) await CrashAsync(call, tick);
         if (HangsNext)
         {
-            stage.Findings.Tell("    hangs");
+            stage.Findings.Narrate("    hangs");
             (HangsNext, Hung, _released) = (false, call, new());
             await _released.Task;
         }
@@ -47,7 +47,7 @@ internal sealed class Billing(Stage stage, RandomStream random)
         call.Ended = stage.Now;
         if (!call.Tick.IsCommitted && random.Chance(FailurePermille))
         {
-            stage.Findings.Tell("    throws");
+            stage.Findings.Narrate("    throws");
             throw new IOException("The mail server does not respond.");
         }
 

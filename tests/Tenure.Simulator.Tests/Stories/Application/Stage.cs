@@ -52,6 +52,9 @@ internal sealed class Stage
 
     public Release Release { get; set; }
 
+    /// <summary>Whether the tenant's row names a time zone that no machine has.</summary>
+    public bool IsScheduleBroken { get; set; }
+
     public DateTime Now => SimulatedTime.Origin.UtcDateTime + Calendar.ReadWall(World.Scheduler.Now);
 
     public bool IsUp => _workers.Count > 0;
@@ -68,7 +71,7 @@ internal sealed class Stage
     public void Note(string happening, object? detail = null)
     {
         World.CountFault(happening, "");
-        Findings.Tell(detail is null ? happening : $"{happening}: {detail}");
+        Findings.Narrate(detail is null ? happening : $"{happening}: {detail}");
         Ledger.DisturbedAt = Now;
     }
 
@@ -116,7 +119,7 @@ internal sealed class Stage
             return true;
         }
 
-        Findings.Tell($"  refused: {refusal.Message}");
+        Findings.Narrate($"  refused: {refusal.Message}");
         return false;
     }
 

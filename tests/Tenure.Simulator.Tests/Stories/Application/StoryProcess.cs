@@ -3,7 +3,7 @@ using Tenure.Simulator.Records;
 
 namespace Tenure.Simulator.Tests.Stories;
 
-/// <summary>A process of the application. Only its clock of ticks jumps over idle time, so that a month costs no renewals or polls.</summary>
+/// <summary>A process of the application. Only its clock of ticks jumps over idle time, so a month costs no polls.</summary>
 internal class StoryProcess : RecordProcess
 {
     public StoryProcess(Stage stage, string name)

@@ -53,5 +53,5 @@ internal sealed class Worker(Stage stage, Release release, string name) : StoryP
     /// <summary>The library would distrust an empty list, so another tenant stays.</summary>
     private IEnumerable<NamedSchedule> ReadTenants() => Stage.Ledger.HasLeft
         ? [new("idle", Schedule.Never)]
-        : [new("idle", Schedule.Never), new(Release.Tenant, Stage.Release.Rhythm.Expression)];
+        : [new("idle", Schedule.Never), new(Release.Tenant, Stage.Release.Rhythm.Expression, Stage.IsScheduleBroken ? "Mars/Base" : null)];
 }

@@ -2,16 +2,16 @@ using Tenure.Simulator.Records;
 
 namespace Tenure.Simulator.Tests.Stories;
 
-/// <summary>Takes what a story tells, reaches and finds.</summary>
+/// <summary>Takes what a story narrates, reaches and finds.</summary>
 /// <param name="story">Null if nobody reads it.</param>
 internal sealed class Findings(RecordWorld world, Func<DateTime> clock, Action<string>? story)
 {
     public bool HasAny => world.Observations.Violation is not null;
 
-    public bool IsTold => story is not null;
+    public bool IsNarrated => story is not null;
 
     /// <summary>A story ends with its first finding.</summary>
-    public void Tell(string text)
+    public void Narrate(string text)
     {
         if (!HasAny) story?.Invoke($"{clock():yyyy-MM-dd HH:mm:ss}  {text}");
     }
@@ -20,7 +20,7 @@ internal sealed class Findings(RecordWorld world, Func<DateTime> clock, Action<s
 
     public void Report(string checker, string text)
     {
-        Tell($"FINDING {checker}: {text}");
+        Narrate($"FINDING {checker}: {text}");
         world.Report(checker, text);
     }
 }

@@ -4,10 +4,12 @@ namespace Tenure.Simulator.Tests.Stories;
 internal sealed class HealthAudit(Ledger ledger, Findings findings)
 {
     /// <param name="status">Null if the host does not run the job.</param>
+    /// <param name="isScheduleBroken">Whether the application gives it a schedule that cannot be used.</param>
     /// <param name="problems">What its health check reports.</param>
-    public void Check(JobStatus? status, IReadOnlyList<string> problems)
+    public void Check(JobStatus? status, bool isScheduleBroken, IReadOnlyList<string> problems)
     {
-        (string? reason, bool isOpen) = status is null ? (null, false) : Expect(status);
+        (string? reason, bool isOpen) =
+            status is null ? (null, isScheduleBroken) : isScheduleBroken ? ("has an unusable schedule", false) : Expect(status);
         if (reason is not null && problems is []) findings.Report("false-healthy", $"the host is Healthy, but the job {reason}");
         else if (reason is not null) findings.Reach($"Degraded: the job {reason}");
         else if (problems is [var first, ..] && !isOpen) findings.Report("false-alarm", first);
@@ -42,11 +44,12 @@ internal sealed class HealthAudit(Ledger ledger, Findings findings)
         return (null, failure is not null || waitsBehindRetry || (hasTicks && since.Count(tick => tick.Duty != Duty.Paused) >= 2));
     }
 
-    /// <summary>The last run, if it has failed and nobody has dealt with it. The rerun of an older tick says nothing about the job.</summary>
+    /// <summary>The last run, if it has failed and nobody has dealt with it. The rerun of an older tick does not count.</summary>
     private Call? LastFailure()
     {
         DateTime newest = ledger.Calls.FindLast(call => !call.IsRerun)?.Tick.Time ?? default;
-        Call? last = ledger.Calls.FindLast(call => !(call.IsRerun && call.Tick.Time < newest) && !IsCancelled(call) && !IsSwitchedOff(call));
+        Call? last = ledger.Calls.FindLast(call =>
+            !(call.IsRerun && call.Tick.Time < newest) && !IsCancelled(call) && !IsSwitchedOff(call));
         return last is { Tick.HasSucceeded: false, IsAcknowledged: false } ? last : null;
 
         static bool IsCancelled(Call call) => call is { Tick.IsGivenUp: true, IsAcknowledged: false };

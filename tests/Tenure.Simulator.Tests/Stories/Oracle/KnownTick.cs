@@ -10,7 +10,7 @@ internal enum Duty
     Displaced,
 
     /// <summary>The past tick of a new schedule, in a period that has had none.</summary>
-    StandIn,
+    Substitute,
 
     /// <summary>It came in a pause.</summary>
     Paused,
@@ -22,7 +22,7 @@ internal enum Duty
     Manual,
 }
 
-/// <summary>A unit of the calendar, which must have one effect of an atomic job. Only a change of the schedule gives it two ticks.</summary>
+/// <summary>A unit of the calendar, which must have one effect of an atomic job. A new schedule can give it two ticks.</summary>
 internal sealed class Period
 {
     public List<KnownTick> Ticks { get; } = [];

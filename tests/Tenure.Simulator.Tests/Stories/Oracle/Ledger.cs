@@ -72,7 +72,8 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
     public void Return()
     {
         // The manual lets a tick start for a minute, also for a tenant that has just returned.
-        if (Planned is [.., { Duty: Duty.Absent } last] && Now - last.Time <= JobKind.Grace) (last.Duty, last.IsOptional) = (Duty.Owed, true);
+        if (Planned is [.., { Duty: Duty.Absent } last] && Now - last.Time <= JobKind.Grace)
+            (last.Duty, last.IsOptional) = (Duty.Owed, true);
         (HasLeft, _existsSince) = (false, Now);
     }
 
@@ -99,7 +100,7 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
         _isNextOptional |= _unit != Unit.Never && rhythm.Unit != _unit;
         if (rhythm.Unit != _unit) _periods.Clear();
         _unit = rhythm.Unit;
-        AddStandIn(takesTickAway);
+        AddSubstitute(takesTickAway);
     }
 
     public KnownTick AddManual(DateTime time)
@@ -108,7 +109,7 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
         return Add(new(time, Duty.Manual, period) { IsDecided = true, HasConsent = period.ServedBy is not null });
     }
 
-    private void AddStandIn(bool takesTickAway)
+    private void AddSubstitute(bool takesTickAway)
     {
         DateTime passed = Rhythm.AtOrBefore(Now);
         if (_byTime.ContainsKey(passed)) return;
@@ -117,8 +118,8 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
         Period period = PeriodOf(passed);
         if (!isInPresentPeriod && period.Ticks.Count > 0) return;
         bool isOwed = takesTickAway && isInPresentPeriod && passed > _existsSince && !isInPause && !IsPaused;
-        KnownTick standIn = Add(new(passed, Duty.StandIn, period) { IsOptional = !isOwed, IsDecided = true });
-        _planned.Insert(_planned.FindLastIndex(tick => tick.Time < passed) + 1, standIn);
+        KnownTick substitute = Add(new(passed, Duty.Substitute, period) { IsOptional = !isOwed, IsDecided = true });
+        _planned.Insert(_planned.FindLastIndex(tick => tick.Time < passed) + 1, substitute);
     }
 
     /// <summary>Adds the ticks that have come since the last call.</summary>

@@ -29,8 +29,8 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
             foreach (DateTime tick in ticks ?? []) listed[tick] = range;
         }
 
-        if (listed.Count != status.FailedTickCount) findings.Report("false-entry", $"{listed.Count} ticks count as {status.FailedTickCount}");
-        if (listed.Count > 100) findings.Reach("over 100 ticks listed");
+        if (listed.Count != status.FailedTickCount)
+            findings.Report("false-entry", $"{listed.Count} ticks count as {status.FailedTickCount}");
         return listed;
     }
 
@@ -55,7 +55,8 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
         tick.IsDecided = true;
         if (tick is not { Duty: Duty.Owed, HasRun: false, IsOptional: false, IsGivenUp: false }) return;
         if (Kind.ServesPresent && ledger.Calls.Exists(call => call.IsRerun && call.Started > tick.Time && MayHaveCommitted(call))) return;
-        if (Kind.IsAtomic && Others(tick).Any(other => other.HasRun || IsOnRecord(other))) findings.Reach("second tick of a period skipped");
+        if (Kind.IsAtomic && Others(tick).Any(other => other.HasRun || IsOnRecord(other)))
+            findings.Reach("second tick of a period skipped");
         else if (tick.Time >= ledger.AttendedSince || RunAudit.IsStillOwed(ledger, tick, TimeSpan.FromSeconds(1)))
             findings.Report("not-run", $"{tick} was certainly owed, but has not run");
     }
@@ -65,13 +66,13 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
         bool mayBeListed = tick.HasRun || tick.WasRequested || tick.Duty switch
         {
             Duty.Owed => Kind.ListsMissed || (Kind.IsAtomic && tick.Period.Ticks.Count > 1),
-            Duty.Displaced or Duty.StandIn => Kind.IsAtomic,
+            Duty.Displaced or Duty.Substitute => Kind.IsAtomic,
             _ => false,
         };
         if (tick.HasSucceeded && !tick.IsRequested) findings.Report("false-entry", $"{tick} is listed, but has succeeded");
         else if (tick.IsGivenUp) findings.Report("false-entry", $"{tick} is listed, but was dismissed or cancelled");
         else if (!mayBeListed) findings.Report("false-entry", $"{tick} is listed, but was not owed");
-        if (tick is { HasRun: false, IsDecided: false } or { Duty: Duty.StandIn }) findings.Reach($"listed without a run: {tick.Duty}");
+        if (tick is { HasRun: false, IsDecided: false } or { Duty: Duty.Substitute }) findings.Reach($"listed without a run: {tick.Duty}");
 
         if (range.IsInDoubt && !MayBeServed(tick)) findings.Report("false-doubt", $"{tick} is in doubt, but no other run has served it");
         if (range.IsInDoubt || range.IsRequested || Waits(tick)) return;
@@ -89,13 +90,14 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
             return;
         }
 
-        bool mustBeListed = tick.Duty == Duty.StandIn ? Kind.IsAtomic : tick.Duty is Duty.Owed or Duty.Displaced && Kind.ListsMissed;
+        bool mustBeListed = tick.Duty == Duty.Substitute ? Kind.IsAtomic : tick.Duty is Duty.Owed or Duty.Displaced && Kind.ListsMissed;
         if (!mustBeListed || tick.IsOptional || tick.Period.IsCutShort || ledger.HasTickToCome(tick.Period)) return;
         if (!Others(tick).Any(other => other.HasRun || IsOnRecord(other) || Waits(other) || IsLeftOut(other)))
             findings.Report("lost-period", $"the period of {tick} has no run, and is not listed");
     }
 
-    private bool IsLeftOut(KnownTick tick) => tick.Duty is Duty.Paused or Duty.Absent || (tick.Duty != Duty.StandIn && !Kind.ListsMissed);
+    private bool IsLeftOut(KnownTick tick) =>
+        tick.Duty is Duty.Paused or Duty.Absent || (tick.Duty != Duty.Substitute && !Kind.ListsMissed);
 
     private bool IsOnRecord(KnownTick tick) => tick.IsGivenUp || _listed.ContainsKey(tick.Time);
 

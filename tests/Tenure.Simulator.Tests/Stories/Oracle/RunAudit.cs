@@ -63,7 +63,8 @@ internal sealed class RunAudit(Ledger ledger, Findings findings)
     {
         if (tick.Duty != Duty.Owed || tick.IsGivenUp) findings.Report("not-owed", $"{tick} runs by itself");
         else if (ledger.IsPaused && !ledger.IsRunRequested) findings.Report("not-owed", $"{tick} runs in a pause");
-        else if (!IsStillOwed(ledger, tick, -TimeSpan.FromSeconds(1))) findings.Report("not-owed", $"{tick} runs by itself, but is too old");
+        else if (!IsStillOwed(ledger, tick, -TimeSpan.FromSeconds(1)))
+            findings.Report("not-owed", $"{tick} is too old to run by itself");
         else if (ledger.Now - tick.Time > JobKind.Grace) findings.Reach("missed tick runs");
     }
 
