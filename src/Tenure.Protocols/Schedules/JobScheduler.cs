@@ -207,7 +207,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     {
         if (state.IsRetryPaused) return Idle(state, now);
         if (!state.IsRequested && Retries.IsDropped(plan, state, now))
-            return Write(FailedTicks.Settle(plan, state, last) with { RetryAt = null }, now);
+            return Write(RepeatedEffects.Mark(plan, FailedTicks.Settle(plan, state, last) with { RetryAt = null }), now);
 
         // A clock that is behind the one of the last attempt must not lengthen the delay.
         bool isClockBehind = now < (last.Ended ?? last.Started);

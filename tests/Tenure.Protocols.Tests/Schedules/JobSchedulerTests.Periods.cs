@@ -114,6 +114,18 @@ public sealed partial class JobSchedulerTests
         Condition.IsFailing.ShouldBeFalse();
     }
 
+    [Fact]
+    public void An_interrupted_run_whose_retry_is_dropped_holds_back_a_rerun_in_its_period()
+    {
+        JobScheduler leader = FailHours(1, 1, WithoutTick with { Missed = MissedPolicy.None, Attempts = 3 });
+        Begin(leader, 2 * Hour);
+        Request(TickSpan.All);
+
+        Work(Leader(), (2 * Hour) + (30 * Minute));
+
+        _started.ShouldBeEmpty();
+    }
+
     /// <summary>An atomic job with a tick at this minute of each hour.</summary>
     private static SchedulePlan AtMinute(long minute) => CatchingUp with
     {
