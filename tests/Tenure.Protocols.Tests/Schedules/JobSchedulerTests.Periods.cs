@@ -51,14 +51,16 @@ public sealed partial class JobSchedulerTests
         _record!.FailedRanges.ShouldBe([new(Hour)]);
     }
 
-    [Fact]
-    public void A_requested_run_after_a_change_serves_the_last_tick_of_the_former_schedule()
+    [Theory]
+    [InlineData(90)]
+    [InlineData(125)]
+    public void A_requested_run_after_a_change_serves_the_last_tick_of_the_former_schedule(long minute)
     {
         FailHours(1, 1, AtMinute(0));
         JobScheduler leader = ChangeTo(AtMinute(10), Hour + (20 * Minute));
 
         _record = _record!.Request();
-        Work(leader, Hour + (30 * Minute));
+        Work(leader, minute * Minute);
 
         _record.FailedRanges.ShouldBe([new(Hour) { IsInDoubt = true }]);
     }

@@ -34,9 +34,8 @@ internal static class RepeatedEffects
         bool IsPlanned(long tick) => ticks.Has(tick) || former?.Has(tick) == true;
 
         // Until the new schedule has had a tick, the one before can be the former schedule's.
-        long StartOf(long requested) => ticks.Previous(requested) is { } start && state.Change?.Expected is null
-            ? start
-            : new[] { ticks.Previous(requested), former?.Previous(requested) }.Min() ?? 0;
+        long StartOf(long requested) =>
+            new[] { ticks.Previous(requested) ?? former?.Previous(requested), state.Change?.Expected?.Last }.Min() ?? 0;
     }
 
     /// <summary>Whether a run of this tick, which need not be listed, could repeat an effect that the database does not refuse.</summary>
