@@ -14,6 +14,9 @@ internal sealed class Stage
     /// <summary>Enough for a replica to read what has changed.</summary>
     private static readonly TimeSpan ReadTime = TimeSpan.FromMilliseconds(800);
 
+    /// <summary>Enough for a replica to read the result of another one's run. A jump of the clock gives it no time for that.</summary>
+    private static readonly TimeSpan SweepTime = TimeSpan.FromSeconds(7);
+
     /// <summary>Enough for a takeover.</summary>
     private static readonly TimeSpan MaxStall = TimeSpan.FromSeconds(40);
 
@@ -127,7 +130,7 @@ internal sealed class Stage
     public List<IReadOnlyList<string>> Probe()
     {
         List<IReadOnlyList<string>> responses = [];
-        Run(ReadTime);
+        Run(_workers.Count > 1 ? SweepTime : ReadTime);
         foreach (Worker worker in _workers) worker.Tasks.Start(() => responses.Add(worker.CheckHealth()));
         while (responses.Count < _workers.Count) Run(Step);
         return responses;

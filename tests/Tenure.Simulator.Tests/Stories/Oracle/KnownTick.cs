@@ -49,6 +49,9 @@ internal sealed class KnownTick(DateTime time, Duty duty, Period period)
     /// <summary>Whether a replica has had the chance to run it.</summary>
     public bool IsDecided { get; set; }
 
+    /// <summary>Whether the job has since had two schedules in a row without it.</summary>
+    public bool IsOfForgottenSchedule { get; set; }
+
     public Call? LastCall { get; set; }
 
     /// <summary>The calls since it came, or since its last rerun began.</summary>

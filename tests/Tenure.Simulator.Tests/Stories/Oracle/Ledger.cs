@@ -87,6 +87,7 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
         foreach (KnownTick tick in _planned.Where(tick => tick is { Duty: Duty.Owed, IsDecided: false, HasRun: false }))
             tick.Duty = rhythm.Has(tick.Time) ? Duty.Owed : Duty.Displaced;
 
+        foreach (KnownTick tick in _planned) tick.IsOfForgottenSchedule |= !rhythm.Has(tick.Time) && !Rhythm.Has(tick.Time);
         bool keepsUnit = rhythm.Unit == Rhythm.Unit;
         if (!keepsUnit && _periods.TryGetValue(Rhythm.StartOf(Now), out Period? present)) present.IsCutShort = true;
         bool takesTickAway = keepsUnit && Rhythm.TickAround(Now) > Now;

@@ -109,7 +109,7 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
 
     private bool MayBeServed(KnownTick tick) =>
         Kind.IsAtomic && (tick.Period.Ticks.Any(other => other.Duty != Duty.Manual && other.Time > tick.Time)
-            || ledger.HasTickToCome(tick.Period) || IsServedByRun(tick));
+            || ledger.HasTickToCome(tick.Period) || IsServedByRun(tick) || tick.IsOfForgottenSchedule);
 
     private bool IsServedByRun(KnownTick tick) => ledger.Calls.Exists(call =>
         call.Tick != tick && MayHaveCommitted(call) && (call.Tick.Period == tick.Period

@@ -49,6 +49,8 @@ internal sealed class RunAudit(Ledger ledger, Findings findings)
         Period period = ledger.Kind.ServesPresent ? ledger.PeriodAt(call.Started) : call.Tick.Period;
         if (period.ServedBy is not { } first) period.ServedBy = call.Tick;
         else if (call.Tick.HasConsent) findings.Reach("second effect with consent");
+        else if (first.Period != period && call.Tick.Period == period && period.Ticks[0] != call.Tick && call.Tick.Duty != Duty.Manual)
+            findings.Reach("excused: a late run without its tick has served the period of a new schedule's tick");
         else findings.Report("second-effect", $"{call.Tick} serves the period that {first} has served");
     }
 
