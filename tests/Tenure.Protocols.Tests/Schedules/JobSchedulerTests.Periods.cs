@@ -128,6 +128,21 @@ public sealed partial class JobSchedulerTests
         _started.ShouldBeEmpty();
     }
 
+    [Fact]
+    public void The_last_tick_before_never_shares_its_period_with_a_much_later_request()
+    {
+        FailHours(1, 1, AtMinute(0));
+        JobScheduler leader = ChangeTo(AtMinute(0) with { Expression = "never", NextAfter = _ => null }, Hour + (20 * Minute));
+        _record = _record!.Request();
+        Work(leader, (5 * Hour) + Minute, RunStatus.Failed);
+        _started.Clear();
+
+        Request(TickSpan.All);
+        Work(leader, 6 * Hour);
+
+        StartedHours.ShouldBe([1]);
+    }
+
     /// <summary>An atomic job with a tick at this minute of each hour.</summary>
     private static SchedulePlan AtMinute(long minute) => CatchingUp with
     {

@@ -17,7 +17,8 @@ internal static class RepeatedEffects
             // Planned ticks have a period each, and a requested one shares that of the planned tick before it.
             TickSequence own = former?.Has(run.Tick) == true && !ticks.Has(run.Tick) ? former : ticks;
             bool servesAll = plan.IgnoresTick || (run.IsManual && !own.Has(run.Tick));
-            long end = Math.Min(run.Ended ?? run.Started, (own.NextAfter(run.Tick) ?? long.MaxValue) - 1);
+            long? next = run.Tick == state.Change?.Expected?.Last ? null : own.NextAfter(run.Tick);
+            long end = Math.Min(run.Ended ?? run.Started, (next ?? long.MaxValue) - 1);
             TickSpan period = plan.IgnoresTick ? new(0, run.Started) : new(servesAll ? StartOf(run.Tick) : run.Tick, end);
             if (!servesAll && !own.Has(run.Tick)) continue;
 
