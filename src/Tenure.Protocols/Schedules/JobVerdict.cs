@@ -196,8 +196,8 @@ internal readonly record struct JobVerdict
         return failures.Length >= MaxFailures || !isRepeated;
 
         // A planned stop is no failure, because its tick starts again.
-        bool Counts(RunState run) =>
-            run.Status != RunStatus.Running && !state.IsBackfill(run) && !run.IsStopped && !IsGivenUp(run) && !state.IsSwitchedOff(run);
+        bool Counts(RunState run) => run.Status != RunStatus.Running && !state.IsBackfill(run) && !run.IsStopped && !IsGivenUp(run)
+            && (run.Status == RunStatus.Succeeded || !state.IsSwitchedOff(run));
 
         // A rerun that has repaired the tick stops counting itself once a later tick has ended, even by a cancellation.
         bool HasSucceeded(RunState run) =>

@@ -185,6 +185,19 @@ public sealed partial class JobSchedulerTests
     }
 
     [Fact]
+    public void A_failure_that_a_later_tick_has_ended_does_not_return_when_the_job_is_switched_off()
+    {
+        JobScheduler leader = Create(_plan);
+        _record = _record!.Request();
+        Work(leader, 40 * Minute, RunStatus.Failed);
+        Work(leader, Hour);
+
+        _record = JobScheduler.Adopt(_plan with { Expression = "never", NextAfter = _ => null }, _record, Hour + Minute);
+
+        JobVerdict.Of(_record, Day, Minute).Problem.ShouldBeNull();
+    }
+
+    [Fact]
     public void After_an_outage_a_job_without_its_tick_runs_once_although_a_retry_waits()
     {
         FailTwice();

@@ -54,6 +54,7 @@ internal sealed class HealthAudit(Ledger ledger, Findings findings)
 
         static bool IsCancelled(Call call) => call is { Tick.IsGivenUp: true, IsAcknowledged: false };
 
-        bool IsSwitchedOff(Call call) => ledger.Rhythm.Unit == Unit.Never && !call.IsRerun && call.Tick.Duty != Duty.Manual;
+        bool IsSwitchedOff(Call call) =>
+            ledger.Rhythm.Unit == Unit.Never && call is { IsRerun: false, HasSucceeded: false, Tick.Duty: not Duty.Manual };
     }
 }
