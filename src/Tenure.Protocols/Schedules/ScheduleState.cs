@@ -151,6 +151,10 @@ internal sealed record ScheduleState(
     [JsonIgnore]
     public ScheduleText Schedule => new(Expression, TimeZone);
 
+    /// <summary>The present schedule, and the one before it.</summary>
+    [JsonIgnore]
+    public ScheduleText[] KnownSchedules => Change is { } last ? [Schedule, new(last.FormerExpression, last.FormerTimeZone)] : [Schedule];
+
     /// <summary>Whether a requested range has a tick that can start. A pause holds it back, and so do ten retries that wait.</summary>
     [JsonIgnore]
     public bool HasOpenRange =>

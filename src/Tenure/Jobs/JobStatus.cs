@@ -59,7 +59,7 @@ public sealed class JobStatus
     /// </summary>
     public IReadOnlyList<FailedTickRange> FailedRanges => field ??=
     [
-        .. new RangeFolding(State.Schedule, Timetable.TicksOf).Summarize(State.FailedRanges ?? [])
+        .. new RangeFolding(State, Timetable.TicksOf).Summarize(State.FailedRanges ?? [])
             .Select(range => new FailedTickRange(range)).Reverse(),
     ];
 

@@ -30,7 +30,7 @@ public sealed partial class JobSchedulerTests
         for (long now = Year; now <= Year + (30 * Minute); now += 1000) Work(leader, now, RunStatus.Failed);
 
         FailedTicks.CountIn(_record).ShouldBe(Year / 1000);
-        new RangeFolding(_record.Schedule, _plan.TicksOf).Summarize(_record.FailedRanges!).ShouldHaveSingleItem().IsInDoubt.ShouldBeFalse();
+        new RangeFolding(_record, _plan.TicksOf).Summarize(_record.FailedRanges!).ShouldHaveSingleItem().IsInDoubt.ShouldBeFalse();
         ScheduleFormat.Write(_record).Length.ShouldBeLessThan(7000);
     }
 

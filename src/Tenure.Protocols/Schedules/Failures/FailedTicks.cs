@@ -123,5 +123,5 @@ internal static class FailedTicks
         added is [] ? state : Store(state, [.. added.Concat(state.FailedRanges ?? []).OrderBy(range => range.First)], parse);
 
     private static ScheduleState Store(ScheduleState state, List<FailedRange> ranges, ScheduleParser parse) =>
-        state with { FailedRanges = ranges is [] ? null : new RangeFolding(state.Schedule, parse).Fold(ranges) };
+        state with { FailedRanges = ranges is [] ? null : new RangeFolding(state, parse).Fold(ranges) };
 }

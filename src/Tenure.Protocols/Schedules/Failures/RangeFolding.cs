@@ -1,9 +1,9 @@
 namespace Tenure.Protocols.Schedules;
 
 /// <summary>Keeps the list of failed ticks small without dropping a tick (ADR 104).</summary>
-/// <param name="present">The job's schedule.</param>
-/// <param name="parse">Evaluates that and earlier ones.</param>
-internal sealed class RangeFolding(ScheduleText present, ScheduleParser parse)
+/// <param name="state">Has the job's schedule, and the one before it.</param>
+/// <param name="parse">Evaluates those and earlier ones.</param>
+internal sealed class RangeFolding(ScheduleState state, ScheduleParser parse)
 {
     /// <summary>So many of the newest ticks stay single entries, which the previous release reads and keeps.</summary>
     public const int MaxSingles = 100;
@@ -71,11 +71,16 @@ internal sealed class RangeFolding(ScheduleText present, ScheduleParser parse)
     /// <summary>Returns null unless one schedule has the ticks of both.</summary>
     private (ScheduleText Schedule, TickSequence Ticks)? ScheduleOf(FailedRange earlier, FailedRange later)
     {
-        ScheduleText schedule = earlier.End?.Schedule ?? later.End?.Schedule ?? present;
-        if (!_parsed.TryGetValue(schedule, out TickSequence? ticks))
-            _parsed[schedule] = ticks = parse(schedule.Expression, schedule.TimeZone);
-        return ticks is not null && Fits(earlier) && Fits(later) ? (schedule, ticks) : null;
+        ScheduleText? known = earlier.End?.Schedule ?? later.End?.Schedule;
+        foreach (ScheduleText schedule in known is null ? state.KnownSchedules : [known])
+        {
+            if (!_parsed.TryGetValue(schedule, out TickSequence? ticks))
+                _parsed[schedule] = ticks = parse(schedule.Expression, schedule.TimeZone);
+            if (ticks is not null && Fits(earlier) && Fits(later)) return (schedule, ticks);
 
-        bool Fits(FailedRange range) => range.End is null ? ticks.Has(range.First) : range.End.Schedule == schedule;
+            bool Fits(FailedRange range) => range.End is null ? ticks.Has(range.First) : range.End.Schedule == schedule;
+        }
+
+        return null;
     }
 }

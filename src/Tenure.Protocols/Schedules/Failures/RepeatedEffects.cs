@@ -14,23 +14,26 @@ internal static class RepeatedEffects
         TickSequence? former = state.Change is { } change ? plan.TicksOf(change.FormerExpression, change.FormerTimeZone) : null;
         foreach (RunState run in PossibleEffects(state))
         {
-            // Planned ticks have a period each, and a requested one shares that of the planned tick before it.
-            TickSequence own = former?.Has(run.Tick) == true && !ticks.Has(run.Tick) ? former : ticks;
-            bool servesAll = plan.IgnoresTick || (run.IsManual && !own.Has(run.Tick));
-            long? next = run.Tick == state.Change?.Expected?.Last ? null : own.NextAfter(run.Tick);
-            long end = Math.Min(run.Ended ?? run.Started, (next ?? long.MaxValue) - 1);
-            TickSpan period = plan.IgnoresTick ? new(0, run.Started) : new(servesAll ? StartOf(run.Tick) : run.Tick, end);
-            if (!servesAll && !own.Has(run.Tick)) continue;
-
             // The database itself refuses a second commit of the run's own tick.
-            foreach (TickSpan others in new[] { period with { To = run.Tick - 1 }, period with { From = run.Tick + 1 } })
+            if (plan.IgnoresTick)
             {
-                state = FailedTicks.Change(state, others, plan.TicksOf, range =>
-                    servesAll || (range.End is null && !IsPlanned(range.First)) ? range with { IsInDoubt = true } : range);
+                Doubt(0, run.Tick - 1, includesPlanned: true);
+                Doubt(run.Tick + 1, run.Started, includesPlanned: true);
+            }
+            else if (run.IsManual || IsPlanned(run.Tick))
+            {
+                // Planned ticks have a period each, and a requested one shares that of the planned tick before it.
+                TickSequence own = former?.Has(run.Tick) == true && !ticks.Has(run.Tick) ? former : ticks;
+                long? next = run.Tick == state.Change?.Expected?.Last ? null : own.NextAfter(run.Tick);
+                if (!IsPlanned(run.Tick)) Doubt(StartOf(run.Tick), run.Tick - 1, includesPlanned: true);
+                Doubt(run.Tick + 1, Math.Min(run.Ended ?? run.Started, (next ?? long.MaxValue) - 1), includesPlanned: false);
             }
         }
 
         return former is null ? state : MarkSecondTicks(plan, state, [ticks, former]);
+
+        void Doubt(long from, long to, bool includesPlanned) => state = FailedTicks.Change(state, new(from, to), plan.TicksOf, range =>
+            includesPlanned || (range.End is null && !IsPlanned(range.First)) ? range with { IsInDoubt = true } : range);
 
         bool IsPlanned(long tick) => ticks.Has(tick) || former?.Has(tick) == true;
 
@@ -75,7 +78,8 @@ internal static class RepeatedEffects
         if (Periods.UnitOf(interval ?? 0) is not { } unit) return state;
         long? coming = schedules[0].NextAfter(state.Cursor) is var first && first != state.Change!.Repeats?.Later ? first : null;
         long[] served = [.. PossibleEffects(state).Where(run => run.IsRerun || !run.IsManual).Select(run => run.Tick), coming ?? 0];
-        foreach (long tick in state.FailedRanges!.SelectMany(range => new[] { range.First, range.Last }).Distinct())
+        IEnumerable<long> ends = state.FailedRanges!.SelectMany(range => new[] { range.First, range.Last }).Distinct();
+        foreach (long tick in ends.Where(end => schedules.Any(ticks => ticks.Has(end))))
         {
             if (served.Any(other => other != tick && Math.Abs(other - tick) < 2 * interval && PeriodOf(other) == PeriodOf(tick)))
                 state = FailedTicks.Change(state, new(tick, tick), plan.TicksOf, range => range with { IsInDoubt = true });
