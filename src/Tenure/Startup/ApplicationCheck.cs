@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 using Tenure.Records;
@@ -7,12 +6,12 @@ using Tenure.Records;
 namespace Tenure.Startup;
 
 /// <summary>
-/// Precedes all steps and work of an application. It refuses a developer's host on a deployment's database, and an application with
-/// another one's name for a job or a work. Otherwise it stores the environment and the names.
+/// Precedes all steps and work of an application. It refuses a host of another environment, another application's name for a job or a
+/// work, and a step that a rename would repeat. Otherwise it stores the environment and the names.
 /// </summary>
 /// <param name="own">The registration with the application's name.</param>
 /// <param name="names">All that the application's jobs and works have.</param>
-internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<string> names)
+internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<string> names, EnvironmentCheck environment)
 {
     private const int MaxReads = 64;
 
@@ -24,9 +23,10 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
     /// <summary>Elections in a test's memory belong to nobody else, and a build runs nothing.</summary>
     private Task? _attempt = DocumentTool.IsRunning || own.Services.GetService<BackendOverride>() is not null ? Task.CompletedTask : null;
 
-    public required bool AllowsDevelopment { get; init; }
+    /// <summary>The applications that names are moving to. This one then runs during a deployment, or after a rollback.</summary>
+    private string[] _successors = [];
 
-    public required ICollection<string> FormerApplications { get; init; }
+    public string[] FormerApplications => environment.Applications[1..];
 
     public bool HasPassed => _attempt is { IsCompletedSuccessfully: true };
 
@@ -47,6 +47,27 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
         {
             foreach (ApplicationCheck check in checks.Skip(1).Where(check => !check.HasPassed)) await check.RunAsync(writes: false);
             foreach (ApplicationCheck check in checks) await check.AttemptAsync();
+        }
+    }
+
+    public static BrokenOptionsException Refusal(string application, string problem) =>
+        new(application, typeof(ApplicationCheck), [$"AddTenure(\"{application}\"): {problem}"]);
+
+    public EnvironmentChange ChangeFrom(string former, CancellationToken cancellationToken) =>
+        new(own, environment, former, cancellationToken);
+
+    /// <summary>Only the user knows whether the application was renamed, or another one has a step with the same name.</summary>
+    /// <exception cref="BrokenOptionsException">The step's version has succeeded only under another name of the application.</exception>
+    public async Task ThrowIfDoneElsewhereAsync(StartupStep step, CancellationToken cancellationToken)
+    {
+        if (step.Version is null) return;
+        foreach (string other in FormerApplications.Union(_successors))
+        {
+            if (!await IsDoneAsync(step, other, cancellationToken) || await IsDoneAsync(step, own.Name, cancellationToken)) continue;
+            throw Refusal(
+                own.Name,
+                $"the startup step '{step.Name}' has succeeded for version {step.Version} in the application '{other}' and would run "
+                + $"again, so leave it in a call of AddTenure(\"{other}\"), or give it another name if it is another step.");
         }
     }
 
@@ -98,25 +119,18 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
     private async Task RunAsync(bool writes)
     {
         using LeaderElection candidate = own.Election.OpenJob(ApplicationsRecord.Election);
+        Applications joined = null!;
         await new ApplicationsRecord(candidate).UpdateAsync(
-            async seen => await JoinAsync(seen.State) is { } next && writes ? next : null, CancellationToken.None);
+            async seen => (joined = await JoinAsync(seen.State)) != seen.State && writes ? joined : null, CancellationToken.None);
+        if (writes) environment.Watch(joined);
 
         // The application's own initializer may yet replace the database with an empty one.
         SeenTables.Of(candidate.Context).Clear();
     }
 
-    /// <summary>Returns null if nothing is new. A name that this host lacks stays: other replicas or versions may have it.</summary>
-    private async Task<Applications?> JoinAsync(Applications stored)
+    /// <summary>Returns an equal state if nothing is new. A name that this host lacks stays: other replicas may have it.</summary>
+    private async Task<Applications> JoinAsync(Applications stored)
     {
-        string name = OneLine.Of(own.Services.GetService<IHostEnvironment>()?.EnvironmentName ?? "");
-        bool isDevelopment = own.Services.IsDevelopment() || name.Equals("Local", StringComparison.OrdinalIgnoreCase);
-        if (isDevelopment && stored.Environment != "" && !AllowsDevelopment)
-        {
-            throw Refusal(
-                $"this host runs in {name}, but a host in {stored.Environment} has used its database, so connect to another "
-                + "one, or set TenureOptions.AllowDevelopment if this one is your own or a copy.");
-        }
-
         Dictionary<string, NameOwner> owners = new(stored.Owners);
         foreach (string[] batch in (await ListJobsAsync([.. names.Except(owners.Keys)])).Chunk(MaxReads))
         {
@@ -126,12 +140,18 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
             }
         }
 
+        Applications marked = await environment.JoinAsync(stored, hasEarlierJobs: owners.Count > stored.Owners.Count);
         foreach (string used in names) owners[used] = Take(used, owners.GetValueOrDefault(used) ?? new(own.Name));
+        _successors = [.. owners.Values.Where(owner => owner.Former == own.Name).Select(owner => owner.Application)];
+        foreach (StartupStep step in own.Services.GetServices<StartupStep>().Where(step => step.Owner == own.Name))
+            await ThrowIfDoneElsewhereAsync(step, CancellationToken.None);
+        return owners.Except(stored.Owners).Any() ? marked with { Owners = owners } : marked;
+    }
 
-        // Integration tests often use the developer's own database.
-        bool marks = stored.Environment == "" && !isDevelopment && !name.Contains("Test", StringComparison.OrdinalIgnoreCase);
-        string environment = marks ? name : stored.Environment;
-        return environment == stored.Environment && !owners.Except(stored.Owners).Any() ? null : new(environment, owners);
+    private async Task<bool> IsDoneAsync(StartupStep step, string application, CancellationToken cancellationToken)
+    {
+        using LeaderElection candidate = own.Election.OpenJob(step.ElectionIn(application));
+        return (await step.ReadAsync(own, candidate, cancellationToken)).IsDone;
     }
 
     private NameOwner Take(string name, NameOwner owner)
@@ -139,6 +159,7 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
         if (owner.Application == own.Name) return FormerApplications.Contains(owner.Former) ? owner : new(own.Name);
         if (FormerApplications.Contains(owner.Application)) return new(own.Name, owner.Application);
         return owner.Former == own.Name ? owner : throw Refusal(
+            own.Name,
             $"the name '{name}' belongs to the application '{owner.Application}' in the same database, so choose another name, "
             + $"or add \"{owner.Application}\" to TenureOptions.FormerApplications if its work has moved here.");
     }
@@ -183,7 +204,4 @@ internal sealed class ApplicationCheck(HostedElection own, IReadOnlyCollection<s
             return null;
         }
     }
-
-    private BrokenOptionsException Refusal(string problem) =>
-        new(own.Name, typeof(ApplicationCheck), [$"AddTenure(\"{own.Name}\"): {problem}"]);
 }

@@ -29,4 +29,7 @@ internal static partial class StartupLogMessages
     [LoggerMessage(610, LogLevel.Warning,
         "Election '{Election}': cannot check whether another application or environment uses the same names: {Failure}")]
     public static partial void ApplicationUnchecked(this ILogger logger, string election, string failure);
+
+    [LoggerMessage(611, LogLevel.Warning, "Election '{Election}': {Problem}")]
+    public static partial void EnvironmentsShared(this ILogger logger, string election, string problem);
 }

@@ -55,7 +55,9 @@ internal abstract class StartupStep
     public TimeSpan WaitTimeout { get; }
 
     /// <summary>The step's own election, because a replica of the previous deployment may lead the owner's.</summary>
-    public string Election => FenceCatalog.StepPrefix(Owner) + Name;
+    public string Election => ElectionIn(Owner);
+
+    public string ElectionIn(string application) => FenceCatalog.StepPrefix(application) + Name;
 
     /// <summary>Returns why the step could never run in this host, or null.</summary>
     public virtual string? FindProblem(HostedElection hosted) => null;

@@ -144,11 +144,23 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
 
         await _created.WaitAsync(wait.Token).SuppressThrowing();
 
-        // After a move to another backend, no host would start that could repair the tokens. The version's row keeps this safe.
-        using LeaderElection candidate = OpenCandidate(tokensAbove: state.HighestToken);
-        await using Leadership leadership = await CampaignAsync(candidate, wait);
-        await new DepositionNotice(candidate).WaitForFormerAsync(leadership, stopping);
-        return await AttemptAsync(candidate, leadership);
+        // During a rename, a replica with the former name may run the step too. All take the leases in one order, so none deadlocks.
+        return await HoldAsync([.. _check.FormerApplications.Append(step.Owner).Order(StringComparer.Ordinal)], attempt: null);
+
+        async Task<bool> HoldAsync(string[] applications, Func<Task<bool>>? attempt)
+        {
+            if (applications is not [var first, .. var rest])
+            {
+                await _runtime.RetryAsync(token => _check.ThrowIfDoneElsewhereAsync(step, token), new RetryPolicy(), wait.Token);
+                return await attempt!();
+            }
+
+            // After a move to another backend, no host would start that could repair the tokens. The version's row keeps this safe.
+            using LeaderElection candidate = OpenCandidate(tokensAbove: first == step.Owner ? state.HighestToken : 0, first);
+            await using Leadership leadership = await CampaignAsync(candidate, wait);
+            await new DepositionNotice(candidate).WaitForFormerAsync(leadership, stopping);
+            return await HoldAsync(rest, first == step.Owner ? () => AttemptAsync(candidate, leadership) : attempt);
+        }
     }
 
     private async Task<StepState> ReadAsync(TimeoutScope wait)
@@ -218,12 +230,12 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         }
     }
 
-    private LeaderElection OpenCandidate(long tokensAbove)
+    private LeaderElection OpenCandidate(long tokensAbove, string? application = null)
     {
         LeaderElectionOptions options = hosted.Election.Options.WithoutTokensAbove();
         options.TokensAbove = tokensAbove;
         options.WarmUp = false;
-        return hosted.Election.OpenJob(step.Election, options);
+        return hosted.Election.OpenJob(step.ElectionIn(application ?? step.Owner), options);
     }
 
     private void LogHolder(LeaderInfo holder)

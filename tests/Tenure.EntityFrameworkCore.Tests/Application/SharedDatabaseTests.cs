@@ -116,7 +116,7 @@ public abstract class SharedDatabaseTests<TServer>(TServer server) : IClassFixtu
             await first.Services.GetRequiredService<JobSet>().GetJob(job).GetStatusAsync(token) is not null
             && (await new JobCatalog(first.Services.Election("shop")).ReadNamesAsync(token)).Contains(job));
         using LeaderElection candidate = first.Services.Election("shop").OpenJob(ApplicationsRecord.Election);
-        await new ApplicationsRecord(candidate).UpdateAsync(_ => new Applications("", []), CancellationToken.None);
+        await new ApplicationsRecord(candidate).UpdateAsync(_ => new Applications("", [], []), CancellationToken.None);
 
         (await RefusalAsync(database, services => TenantJob(services.AddTenure<Shop>("billing"), "outbox"))).ShouldBe(Taken);
         await RunAsync(database, services => TenantJob(services.AddTenure<Shop>("shop"), "outbox"));
@@ -130,7 +130,7 @@ public abstract class SharedDatabaseTests<TServer>(TServer server) : IClassFixtu
             await RunAsync(database, services => Job(services.In(environment).AddTenure<Shop>("shop"), "invoices"));
 
         (await RefusalAsync(database, services => Job(services.In("Local").AddTenure<Shop>("shop"), "invoices")))
-            .ShouldContain("this host runs in Local, but a host in Staging has used");
+            .ShouldContain("this host runs in the environment Local, but its records belong to Staging");
     }
 
     [SkippableFact]
@@ -145,10 +145,41 @@ public abstract class SharedDatabaseTests<TServer>(TServer server) : IClassFixtu
         string refusal = await RefusalAsync(
             database, services => Laptop(services).RunAtStartup<Clerk>("step", (clerk, _) => clerk.WriteAsync("step")));
 
-        refusal.ShouldBe(
-            "AddTenure(\"shop\"): this host runs in Development, but a host in Production has used its database, so connect to "
-            + "another one, or set TenureOptions.AllowDevelopment if this one is your own or a copy.");
+        refusal.ShouldContain("runs in the environment Development, but its records belong to Production");
+        refusal.ShouldEndWith("or set TenureOptions.AllowDevelopment to share the work.");
         (await database.ReadAsync()).ShouldBeEmpty();
+    }
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_rename_and_its_rollback_repeat_no_step(bool isSeed)
+    {
+        NewDatabase database = await CreateAsync();
+        await RunAsync(database, services => Step(Before(services), "1"));
+
+        (await RefusalAsync(database, services => Step(After(services).RunAtStartup<Clerk>("first", WriteAsync), "1"))).ShouldBe(
+            "AddTenure(\"store\"): the startup step 'plans' has succeeded for version 1 in the application 'shop' and would run again, "
+            + "so leave it in a call of AddTenure(\"shop\"), or give it another name if it is another step.");
+        await RunAsync(database, services => Step(After(services).Application.Services.AddTenure<Shop>("shop"), "1"));
+        await RunAsync(database, services => Step(After(services), "2"));
+        await RunAsync(database, services => Step(Before(services), "1"));
+        (await RefusalAsync(database, services => Step(Before(services), "2"))).ShouldContain("in the application 'store'");
+
+        (await database.ReadAsync()).Length.ShouldBe(2);
+
+        static TenureBuilder Before(IServiceCollection services) => Job(services.AddTenure<Shop>("shop"), "invoices");
+
+        static TenureBuilder After(IServiceCollection services) =>
+            Job(services.AddTenure<Shop>("store"), "invoices").Configure(options => options.FormerApplications.Add("shop"));
+
+        static Task WriteAsync(Clerk clerk, CancellationToken _) => clerk.WriteAsync("step");
+
+        void Step(TenureBuilder tenure, string version)
+        {
+            if (isSeed) tenure.SeedAtStartup<Clerk>("plans", version, WriteAsync);
+            else tenure.RunAtStartup<Clerk>("plans", WriteAsync, step => step.Version = version);
+        }
     }
 
     [SkippableFact]
@@ -195,10 +226,12 @@ public abstract class SharedDatabaseTests<TServer>(TServer server) : IClassFixtu
 public sealed class PostgresSharedDatabaseTests(OnPostgres server) : SharedDatabaseTests<OnPostgres>(server)
 {
     [SkippableTheory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_host_that_starts_during_an_outage_is_checked_before_its_work(bool isRefused)
+    [InlineData("Production", false)]
+    [InlineData("Production", true)]
+    [InlineData("Staging", true)]
+    public async Task A_host_that_starts_during_an_outage_is_checked_before_its_work(string environment, bool isRefused)
     {
+        string application = environment == "Staging" ? "shop" : "billing";
         NewDatabase database = await CreateAsync();
         await RunAsync(database, services => Job(services.AddTenure<Shop>("shop"), isRefused ? "outbox" : "other"));
         await using Shop admin = database.Open();
@@ -208,7 +241,7 @@ public sealed class PostgresSharedDatabaseTests(OnPostgres server) : SharedDatab
         await using DbDataSource source = NpgsqlDataSource.Create($"{database.ConnectionString};Username={role}");
 
         await using Replica billing = await database.StartAsync(
-            services => Work(services.AddSingleton(source).AddTenure("billing"), "outbox").ConfigureElections(RetrySoon));
+            services => Work(services.In(environment).AddSingleton(source).AddTenure(application), "outbox").ConfigureElections(RetrySoon));
         await Eventually.IsTrueAsync("it is degraded", async _ => (await billing.CheckHealthAsync()).Status == HealthStatus.Degraded);
         await database.ExecuteAsync($"ALTER ROLE {role} CONNECTION LIMIT -1");
 
@@ -217,7 +250,7 @@ public sealed class PostgresSharedDatabaseTests(OnPostgres server) : SharedDatab
             IHostApplicationLifetime lifetime = billing.Services.GetRequiredService<IHostApplicationLifetime>();
             await Eventually.IsTrueAsync("the host stops", _ => Task.FromResult(lifetime.ApplicationStopping.IsCancellationRequested));
             Environment.ExitCode = exitCode;
-            (await billing.CheckHealthAsync()).Entries.Values.ShouldContain(check => $"{check.Description}".Contains("belongs to"));
+            (await billing.CheckHealthAsync()).Entries.Values.ShouldContain(check => $"{check.Description}".Contains(" belong"));
             (await database.ReadAsync()).ShouldBeEmpty();
             return;
         }
@@ -230,13 +263,40 @@ public sealed class PostgresSharedDatabaseTests(OnPostgres server) : SharedDatab
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task A_fresh_copy_is_adopted_although_it_has_the_leases_of_the_original()
+    {
+        NewDatabase database = await CreateAsync(), copy = await Server.NewDatabaseAsync();
+        await using Replica production = await database.StartAsync(services => Register(services));
+        await Eventually.IsTrueAsync("it leads", async _ => await database.ReadAsync() is [_, ..]);
+        await using Shop original = database.Open(), copied = copy.Open();
+        string from = original.Database.GetDbConnection().Database, to = copied.Database.GetDbConnection().Database;
+        NewDatabase admin = database with { ConnectionString = database.ConnectionString.Replace(from, "postgres") };
+        await admin.ExecuteAsync($"ALTER DATABASE {from} ALLOW_CONNECTIONS false");
+        await admin.ExecuteAsync($"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{from}'");
+        await admin.ExecuteAsync($"CREATE DATABASE {to} TEMPLATE {from}");
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Staging" });
+        Register(builder.Services.AddDbContext<Shop>(copy.Configure));
+        using IHost adopter = builder.Build();
+        (await adopter.Services.Election("outbox").GetLeaderAsync()).ShouldNotBeNull();
+
+        await adopter.AdoptCopyAsync("Production");
+
+        await admin.ExecuteAsync($"ALTER DATABASE {from} ALLOW_CONNECTIONS true");
+        await RunAsync(copy, services => Register(services.In("Staging")));
+
+        static void Register(IServiceCollection services) => Work(services.AddTenure<Shop>("shop"), "outbox")
+            .ConfigureElections(election => election.Configure(options => options.LeaseDuration = TimeSpan.FromSeconds(8)));
+    }
+
+    [SkippableFact]
     public async Task A_database_that_a_step_creates_is_marked()
     {
         NewDatabase database = await Server.NewDatabaseAsync();
 
         await RunAsync(database, services => services.AddTenure<Shop>("shop").MigrateAtStartup());
 
-        (await RefusalAsync(database, services => Laptop(services))).ShouldContain("runs in Development");
+        (await RefusalAsync(database, services => Laptop(services))).ShouldContain("runs in the environment Development");
     }
 
     [SkippableTheory]

@@ -212,11 +212,12 @@ internal sealed class HostedApplication : IApplication
         }
 
         IEnumerable<string> formerNames = Options.Jobs.Jobs.Values.Select(job => Options.Jobs.OptionsOf(job).FormerName).OfType<string>();
-        return new(host.GetRequiredKeyedService<HostedElection>(Name), _uses.Keys.Concat(formerNames).ToHashSet())
-        {
-            AllowsDevelopment = Options.AllowDevelopment,
-            FormerApplications = Options.FormerApplications,
-        };
+
+        // An observer runs nothing under a name, and usually follows another application's work.
+        IEnumerable<string> used = _uses.Keys.Where(name => Registration.Find(host, name) is not { ObservesOnly: true });
+        HostedElection own = host.GetRequiredKeyedService<HostedElection>(Name);
+        string[] applications = [.. Options.FormerApplications.Where(name => FencingToken.IsName(name)).Prepend(Name).Distinct()];
+        return new(own, used.Union(formerNames).ToHashSet(), new(own, applications, Options.SharedEnvironments, Options.AllowDevelopment));
     }
 
     /// <summary>Checks what only all modules together can show. A test host may override an option of the application.</summary>

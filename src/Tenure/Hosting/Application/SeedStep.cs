@@ -26,10 +26,10 @@ internal sealed class SeedStep(
 
         async Task<StepState> ReadRowsAsync(SqlFence fence, DbConnection connection)
         {
-            Dictionary<string, long> highest = await fence.ReadHighestAsync(connection, [Election], cancellationToken);
-            bool isDone = await StepTransaction.IsDoneAsync(fence.Row(connection, Election), Version!, cancellationToken);
+            Dictionary<string, long> highest = await fence.ReadHighestAsync(connection, [candidate.Name], cancellationToken);
+            bool isDone = await StepTransaction.IsDoneAsync(fence.Row(connection, candidate.Name), Version!, cancellationToken);
             await fence.EndReadsAsync(connection, cancellationToken);
-            return new(isDone, highest.GetValueOrDefault(Election));
+            return new(isDone, highest.GetValueOrDefault(candidate.Name));
         }
     }
 

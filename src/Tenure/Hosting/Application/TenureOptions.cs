@@ -30,10 +30,15 @@ public sealed class TenureOptions
     public bool FailedJobsDegradeHealth { get => Jobs.FailedJobsDegradeHealth; set => Jobs.FailedJobsDegradeHealth = value; }
 
     /// <summary>
-    /// Whether a host in the environment Development may use a database that a host in another environment has used; by default
-    /// false. Set it only for a database of your own, such as a copy.
+    /// Whether a host in Development or a test may use the records of a deployed environment; by default false. It then takes part in
+    /// that environment's work.
     /// </summary>
     public bool AllowDevelopment { get; set; }
+
+    /// <summary>
+    /// All environments that share the application's records and work on purpose, such as two regions; by default none. Set it in each.
+    /// </summary>
+    public ICollection<string> SharedEnvironments { get; } = [];
 
     /// <summary>
     /// The applications from which jobs or works have moved to this one, or its own former name; by default none. Both sides may use

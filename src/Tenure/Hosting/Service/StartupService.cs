@@ -21,6 +21,20 @@ internal sealed class StartupService(IServiceProvider services) : IHostedLifecyc
         LazyInitializer.EnsureInitialized(
             ref _steps, ref _gate, () => Task.Run(() => RunAsync(cancellationToken), CancellationToken.None));
 
+    /// <summary>The host cannot start afterwards, so the call cannot stay in each start, which may one day meet the original.</summary>
+    public async Task ChangeEnvironmentAsync(string from, bool isCopy, CancellationToken cancellationToken)
+    {
+        const string Rule = "A host that adopts a copy or corrects an environment cannot also start, so do that in a run of its own.";
+        if (_steps is { IsFaulted: false }) throw new InvalidOperationException(Rule);
+        _steps = Task.FromException(new InvalidOperationException(Rule));
+        _ = _steps.Exception;
+
+        EnvironmentChange[] changes =
+            [.. services.GetServices<ApplicationCheck>().Select(each => each.ChangeFrom(from, cancellationToken))];
+        foreach (EnvironmentChange change in changes) await change.CheckAsync();
+        foreach (EnvironmentChange change in changes) await change.ApplyAsync(isCopy);
+    }
+
     /// <summary>A decorator may hide all other methods. This one blocks, or a host that starts concurrently would not wait.</summary>
     public Task StartAsync(CancellationToken cancellationToken)
     {
