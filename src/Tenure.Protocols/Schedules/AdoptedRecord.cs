@@ -12,7 +12,9 @@ internal static class AdoptedRecord
         return state with
         {
             Cursor = cursor,
-            CreatedAt = now,
+
+            // With this instant, a job would list the ticks since the database's last commit as those of a lost record.
+            CreatedAt = null,
             Next = parse(state.Expression, state.TimeZone)?.NextAfter(cursor),
             NextDelay = 0,
             Runs = [],

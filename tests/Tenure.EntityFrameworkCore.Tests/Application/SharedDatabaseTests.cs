@@ -290,6 +290,33 @@ public sealed class PostgresSharedDatabaseTests(OnPostgres server) : SharedDatab
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task An_adopted_atomic_job_lists_no_tick_since_the_last_commit_of_the_original()
+    {
+        NewDatabase database = await CreateAsync();
+        await BillAsync("Production");
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Staging" });
+        Register(builder.Services.AddDbContext<Shop>(database.Configure));
+        using IHost adopter = builder.Build();
+
+        await adopter.AdoptCopyAsync("Production");
+
+        (await BillAsync("Staging")).FailedTicks.ShouldBeEmpty();
+
+        async Task<JobStatus> BillAsync(string environment)
+        {
+            await using Replica replica = await database.StartAsync(services => Register(services.In(environment)));
+            await Eventually.IsTrueAsync("it has billed twice", async token =>
+                (await replica.Job("bill").GetStatusAsync(token))?.Runs.Count(run => run.Result == RunResult.Succeeded) > 1);
+            return (await replica.Job("bill").GetStatusAsync())!;
+        }
+
+        static void Register(IServiceCollection services) => services.AddTenure<Shop>("shop")
+            .AddAtomicJob<Clerk>("bill", "@every 1s", (clerk, tick, _) => clerk.WriteAsync(tick.Id))
+            .ConfigureElections(election => election.Configure(options => options.LeaseDuration = TimeSpan.FromSeconds(3)));
+    }
+
+    [SkippableFact]
     public async Task A_database_that_a_step_creates_is_marked()
     {
         NewDatabase database = await Server.NewDatabaseAsync();
