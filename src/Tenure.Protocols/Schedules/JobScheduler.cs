@@ -137,7 +137,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (state.Last is { Status: RunStatus.Running } abandoned)
             state = Finish(state, WithStatus(abandoned, RunStatus.Interrupted));
         state = FailedTicks.Recover(plan, Adopt(state, now));
-        return state with { Token = token, HasFixedName = plan.HasFixedName, IgnoresTick = plan.IgnoresTick };
+        return state with { Token = token, HasFixedName = plan.HasFixedName, IsAtomic = plan.IsAtomic, IgnoresTick = plan.IgnoresTick };
     }
 
     private ScheduleState Adopt(ScheduleState state, long now)

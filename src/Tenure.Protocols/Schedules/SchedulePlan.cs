@@ -69,6 +69,18 @@ internal sealed record SchedulePlan(
     /// <summary>Whether a retry can be missed. After a crash, only a heartbeat shows how long ago the run has ended.</summary>
     public bool NeedsHeartbeat => Missed == MissedPolicy.None && Attempts > 1;
 
+    /// <summary>What the record shows of its last leader's plan, for an operator's process. It must start no run.</summary>
+    public static SchedulePlan Of(ScheduleState state, ScheduleParser parse)
+    {
+        Func<long, long?> next = parse(state.Expression, state.TimeZone)?.NextAfter ?? (after => state.Next > after ? state.Next : null);
+        return new(state.Expression, state.TimeZone, next, MissedPolicy.Latest, Grace: 0, Attempts: 1, RetryDelay: 0)
+        {
+            IsAtomic = state.IsAtomic,
+            IgnoresTick = state.IgnoresTick,
+            Parse = parse,
+        };
+    }
+
     /// <summary><see cref="Since"/> by a clock that may have been set back.</summary>
     public long SinceAt(long now) => Math.Min(Since ?? now, now);
 

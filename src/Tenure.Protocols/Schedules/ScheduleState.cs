@@ -37,6 +37,10 @@ internal sealed record ScheduleState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long? CreatedAt { get; init; }
 
+    /// <inheritdoc cref="SchedulePlan.IsAtomic"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtomic { get; init; }
+
     /// <summary>Whether the job is atomic, and its code does not get the tick. Each run then serves the present period.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IgnoresTick { get; init; }

@@ -44,25 +44,39 @@ internal static class RangeRequests
             if (schedules.FirstOrDefault(schedule => HasMade(schedule, skip)) is not { } schedule)
             {
                 total = total with { HasUnknown = true };
+                continue;
             }
-            else if (!allowsRepeats && RepeatedEffects.IsPossible(state, skip.First, parse))
+
+            TickSequence ticks = parse(schedule.Expression, schedule.TimeZone)!;
+            if (SkippedRange.Of(ticks, Math.Max(skip.First, span.From) - 1, Math.Min(skip.Last, span.To), skip.Reason) is not { } part)
+                continue;
+            if (!allowsRepeats && state.IgnoresTick && RepeatedEffects.IsPossible(state, part.First, parse))
             {
-                total = total with { InDoubt = total.InDoubt + skip.Count };
+                total = total with { InDoubt = total.InDoubt + part.Count };
+                continue;
             }
-            else
-            {
-                RequestedTicks one = Request(List(total.State, skip, schedule, parse), new(skip.First, skip.Last), allowsRepeats, parse);
-                total = new(one.State, total.Requested + one.Requested, total.InDoubt + one.InDoubt, total.HasUnknown);
-            }
+
+            ScheduleState listed = List(KeepRest(total.State, skip, part, ticks), part, schedule, parse);
+            RequestedTicks one = Request(listed, new(part.First, part.Last), allowsRepeats, parse);
+            total = new(one.State, total.Requested + one.Requested, total.InDoubt + one.InDoubt, total.HasUnknown);
         }
 
         return total;
 
-        bool IsPausedWithin(SkippedRange skip) => skip.Reason == SkipReason.Paused && span.Contains(skip.First) && span.Contains(skip.Last);
+        bool IsPausedWithin(SkippedRange skip) => skip.Reason == SkipReason.Paused && span.From <= skip.Last && skip.First <= span.To;
 
         bool HasMade(ScheduleText? schedule, SkippedRange skip) => schedule is not null
             && parse(schedule.Expression, schedule.TimeZone) is { } ticks
             && SkippedRange.Of(ticks, skip.First - 1, skip.Last, skip.Reason) == skip;
+    }
+
+    /// <summary>An operator who has just resumed the job must not depend on a leader having counted the pause.</summary>
+    public static ScheduleState PassPauses(ScheduleState state, long now, ScheduleParser parse)
+    {
+        if (parse(state.Expression, state.TimeZone) is null) return state;
+        SchedulePlan plan = SchedulePlan.Of(state, parse);
+        ScheduleState passed = Pauses.Pass(plan, state, now);
+        return passed.Cursor == state.Cursor ? passed : passed with { Next = plan.TicksOf(passed).NextAfter(passed.Cursor), NextDelay = 0 };
     }
 
     /// <summary>Returns the rerun of the oldest tick that waits; null if none does, or the record has no room for its retry.</summary>
@@ -86,7 +100,18 @@ internal static class RangeRequests
         state = FailedTicks.AddSpan(state, skip.First - 1, skip.Last, schedule, parse);
         foreach (RunState run in state.Runs.Where(run => run.Status == RunStatus.Succeeded && run.IsRerun))
             state = FailedTicks.Change(state, new(run.Tick, run.Tick), parse, _ => null);
-        return Skips.Withdraw(state, skip);
+
+        // A requested run during the pause has served its period.
+        return RepeatedEffects.Mark(SchedulePlan.Of(state, parse), state);
+    }
+
+    /// <summary>Takes a part out of a skip. The ticks before and after it stay skipped.</summary>
+    private static ScheduleState KeepRest(ScheduleState state, SkippedRange skip, SkippedRange part, TickSequence ticks)
+    {
+        SkippedRange? before = SkippedRange.Of(ticks, skip.First - 1, part.First - 1, skip.Reason);
+        SkippedRange? after = SkippedRange.Of(ticks, part.Last, skip.Last, skip.Reason);
+        state = new[] { before, after }.OfType<SkippedRange>().Aggregate(Skips.Withdraw(state, skip), Skips.Add);
+        return state with { SkippedRanges = state.SkippedRanges?.OrderByDescending(range => range.First).ToArray() };
     }
 }
 

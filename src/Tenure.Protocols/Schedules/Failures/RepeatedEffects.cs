@@ -58,7 +58,21 @@ internal static class RepeatedEffects
         // A change of the schedule lists what an atomic job owes. The periods of the other ticks that it skips may have one.
         bool isReplaced = state.Commits is not null && tick != state.DroppedTick
             && state.SkippedRanges?.FirstOrDefault(skip => skip.First <= tick && tick <= skip.Last)?.Reason == SkipReason.ScheduleChanged;
-        return isReplaced || (state.IgnoresTick && (state.SucceededAt > tick || Successes(state).Any(run => run.Started >= tick)));
+        if (isReplaced) return true;
+        if (state.IgnoresTick) return state.SucceededAt > tick || Successes(state).Any(run => run.Started >= tick);
+
+        // A requested run may have served the period of a skipped or dismissed tick.
+        return RunRequests.PresentTick(state) != tick
+            && FailedTicks.Find(Mark(SchedulePlan.Of(state, parse), FailedTicks.Add(state, [tick], parse)), tick) is { IsInDoubt: true };
+    }
+
+    /// <summary>Whether a request for a run would become a tick of its own, in a period that has had its run or is getting it.</summary>
+    public static bool IsPeriodServed(ScheduleState state, long now, ScheduleParser parse)
+    {
+        if (state is not { IsAtomic: true, RetryAt: null, IsRequested: false }) return false;
+        if (SchedulePlan.Of(state, parse).TicksOf(state).Previous(now) is not { } tick || tick > state.Cursor) return false;
+        return state.SucceededAt >= tick || FailedTicks.Open(state).Any(open => open >= tick)
+            || FailedTicks.Find(state, tick) is { IsWaiting: true } || Successes(state).Any(run => run.Tick >= tick);
     }
 
     /// <summary>Precedes the request of one rerun. Only a listed tick can be put in doubt while it waits, or keep the consent.</summary>
