@@ -21,7 +21,12 @@ internal sealed record ActionRequest(
     long? Token,
     RepairChoices? Choices,
     string? Plan,
-    long? FailedUntil)
+    long? FailedUntil,
+    string? From,
+    string? To,
+    string? Search,
+    string? Action,
+    bool AllowRepeats)
 {
     private const int MaxBytes = 16 * 1024;
 
@@ -54,15 +59,24 @@ internal sealed record ActionRequest(
     public static RefusalException Missing(string field) =>
         RefusalException.BadRequest($"The request needs '{field}'.");
 
-    public DateTimeOffset ParseTick() => DateTimeOffset.TryParseExact(
-        Tick?.Trim(), TickFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-        ? time
-        : throw RefusalException.BadRequest("'tick' must be a time with its offset, as in 2027-01-31T02:30:00+01:00.");
+    public DateTimeOffset ParseTick() => ParseTime(Tick, "tick");
+
+    public DateTimeOffset? ParseFrom() => string.IsNullOrWhiteSpace(From) ? null : ParseTime(From, "from");
+
+    public DateTimeOffset? ParseTo() => string.IsNullOrWhiteSpace(To) ? null : ParseTime(To, "to");
 
     /// <summary>Returns the action with its arguments, for the log.</summary>
     public string Describe(string action)
     {
-        object?[] parts = [action, Tick, NewName, Member, Key, Count, Partition, Token, Choices];
+        string?[] options = [Labeled("from", From), Labeled("to", To), Labeled("search", Search), AllowRepeats ? "with repeats" : null];
+        object?[] parts = [action, Tick, NewName, Member, Key, Count, Partition, Token, Choices, .. options];
         return OneLine.Of(string.Join(' ', parts.OfType<object>()));
+
+        static string? Labeled(string label, string? value) => string.IsNullOrWhiteSpace(value) ? null : $"{label} {value}";
     }
+
+    private static DateTimeOffset ParseTime(string? text, string field) =>
+        DateTimeOffset.TryParseExact(text?.Trim(), TickFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time
+            : throw RefusalException.BadRequest($"'{field}' must be a time with its offset, as in 2027-01-31T02:30:00+01:00.");
 }

@@ -25,9 +25,9 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> applications
         return job.HasTenants ? opened.AsWhole() : opened;
     }
 
-    /// <summary>Returns the job with this name or its tenants, or without a name all jobs.</summary>
+    /// <summary>Returns the job with this name or its tenants, or without a name all jobs, as far as the search finds them.</summary>
     /// <exception cref="RefusalException">The list may be incomplete, or no job matches.</exception>
-    public async Task<ILookup<HostedElection, JobSnapshot>> FindAllAsync(string? name, string? set)
+    public async Task<ILookup<HostedElection, JobSnapshot>> FindAllAsync(string? name, string? set, string search)
     {
         ConcurrentQueue<ProblemRow> problems = [];
         (JobDirectory directory, var sets) = await ListAsync(replicas.ReadAsync(), problems.Enqueue);
@@ -36,7 +36,7 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> applications
             ? [.. sets.Values.SelectMany(each => each.Jobs).Where(job => set is null || job.Set == set)]
             : [.. directory.Find(name, set).SelectMany(job => job.HasTenants ? directory.TenantsOf(job) : [job])];
         if (found is []) throw RefusalException.NotFound("This application has no such job.");
-        return found.ToLookup(job => sets[job.Set!].Owner);
+        return found.IntersectBy(directory.Search(search).Select(job => job.Id), job => job.Id).ToLookup(job => sets[job.Set!].Owner);
     }
 
     /// <inheritdoc cref="OpenAsync"/>
@@ -45,7 +45,7 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> applications
         (JobSnapshot job, ApplicationSet set, JobDirectory directory) = await FindAsync(name, setName);
         if (job.HasTenants) return await directory.DetailsOfWholeAsync(job);
         job = await set.ReadAsync(job, ReadCache.Live, report: _ => { });
-        JobDetails details = JobDetails.Of(set.ToRow(job), job.State);
+        JobDetails details = JobDetails.Of(set.ToRow(job), job.State, Timetable.TicksOf);
         if (job.State is not null && new JobStatus(job).SkippedByPause(cache.Now) is { } paused)
             details = details with { PausedTicks = JobDetails.ToRow(paused) };
         if (job.State?.Last is not { } last) return details;
@@ -111,7 +111,8 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> applications
 
         // It needs no disposal, because nobody uses its wait handle.
         SemaphoreSlim slots = new(ReadCache.MaxConcurrentReads);
-        return (new([.. all.SelectMany(set => set.Jobs)], [.. all.SelectMany(set => set.TenantJobs)], ReadRowAsync), sets);
+        JobSnapshot[] tenantJobs = [.. all.SelectMany(set => set.TenantJobs)];
+        return (new([.. all.SelectMany(set => set.Jobs)], tenantJobs, ReadRowAsync, Timetable.TicksOf), sets);
 
         async Task<JobRow> ReadRowAsync(JobSnapshot job)
         {

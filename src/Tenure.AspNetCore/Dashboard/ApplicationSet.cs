@@ -84,7 +84,7 @@ internal sealed class ApplicationSet
     public JobRow ToRow(JobSnapshot job)
     {
         ReportedWork[] code = [.. CodeOf(job)];
-        return JobRow.Of(job) with
+        return JobRow.Of(job, Timetable.TicksOf) with
         {
             IsRegistered = code is not [] || !_knowsAllCode,
             IsEnabled = code is [] || code.Any(work => work.IsEnabled) || !_knowsAllCode,

@@ -42,6 +42,6 @@ internal sealed record ProblemRow(string Name, string Kind, string Message)
 [JsonSerializable(typeof(ApplicationState))]
 [JsonSerializable(typeof(JobDetails))]
 [JsonSerializable(typeof(RepairView))]
-[JsonSerializable(typeof(RerunResult))]
+[JsonSerializable(typeof(BulkResult))]
 [JsonSerializable(typeof(ActionRequest))]
 internal sealed partial class ApplicationJson : JsonSerializerContext;

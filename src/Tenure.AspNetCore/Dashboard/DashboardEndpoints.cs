@@ -29,7 +29,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         group.MapPost("api/jobs/{verb}", Api(http => ActAsync(http, ChangeJobAsync)));
         group.MapPost("api/groups/{verb}", Api(http => ActAsync(http, ChangeGroupAsync)));
         group.MapPost("api/failed-ticks/count", Api(CountFailedTicksAsync));
-        group.MapPost("api/failed-ticks/run-again", Api(RunFailedTicksAsync));
+        group.MapPost("api/failed-ticks/{verb}", Api(ChangeFailedTicksAsync));
         group.MapPost("api/repair/plan", Api(PlanRepairAsync));
         group.MapPost("api/repair/apply", Api(RepairAsync));
     }
@@ -49,7 +49,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
             SameOrigin.Require(http.Request);
             await respond(http);
         }
-        catch (RefusalException refusal)
+        catch (Exception exception) when (RefusalException.Of(exception) is { } refusal)
         {
             await http.WriteProblemAsync(refusal.Status, isRedacted ? Redaction.Of(refusal) : refusal.Message);
         }
@@ -80,6 +80,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
     {
         ScheduledJob? former = verb == "remove" ? await _view.FormerJobs.OpenAsync(name, request.Set) : null;
         ScheduledJob job = former ?? await _view.Jobs.OpenAsync(name, request.Set);
+        if (request.AllowRepeats) job = job.AllowRepeats();
         await OperatorActions.ApplyAsync(request.Expected is { } version ? job.IfUnchanged(version) : job, verb, request, timeout);
     }
 
@@ -90,50 +91,55 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         await OperatorActions.ApplyAsync(group, verb, request, timeout);
     }
 
-    /// <summary>
-    /// Responds with the number of failed ticks that would run again. It needs the right to act, because it reads every job.
-    /// </summary>
+    /// <summary>Responds with what an action on many ticks would do. It needs the right to act, because it reads every job.</summary>
     private async Task CountFailedTicksAsync(HttpContext http)
     {
-        RerunResult count = await RerunAsync(await ReadActionAsync(http), failedUntil: null, http.RequestAborted);
-        await http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(count) : count, ApplicationJson.Default.RerunResult);
+        ActionRequest request = await ReadActionAsync(http);
+        await RespondAsync(http, await ApplyToAllAsync(request, request.Action ?? "run-again", confirmed: null, http.RequestAborted));
     }
 
-    private async Task RunFailedTicksAsync(HttpContext http)
+    private async Task ChangeFailedTicksAsync(HttpContext http)
     {
         ActionRequest request = await ReadActionAsync(http);
-        long failedUntil = request.FailedUntil ?? throw ActionRequest.Missing("failedUntil");
+        long confirmed = request.FailedUntil ?? throw ActionRequest.Missing("failedUntil");
+        string verb = $"{http.Request.RouteValues["verb"]}";
+        string action = request.Describe(verb == "run-again" ? "run-failed-ticks" : verb);
         string subject = OneLine.Of(request.Name ?? request.Set ?? "the application");
-        RerunResult result = null!;
-        await ApplyAsync(
-            http, "run-failed-ticks", subject, BulkTimeout, async timeout => result = await RerunAsync(request, failedUntil, timeout));
+        BulkResult result = null!;
+        await ApplyAsync(http, action, subject, BulkTimeout, async end => result = await ApplyToAllAsync(request, verb, confirmed, end));
         string user = NameOf(http.User);
-        _logger.DashboardRerun(user, result.Ticks, result.Jobs, result.OmittedJobs);
-        http.Response.StatusCode = StatusCodes.Status200OK;
-        await http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(result) : result, ApplicationJson.Default.RerunResult);
+        if (verb != "dismiss") _logger.DashboardRerun(user, result.Ticks, result.Jobs, result.OmittedJobs);
+        await RespondAsync(http, result);
     }
 
-    private async Task<RerunResult> RerunAsync(ActionRequest request, long? failedUntil, CancellationToken cancellationToken)
+    private async Task<BulkResult> ApplyToAllAsync(ActionRequest request, string verb, long? confirmed, CancellationToken timeout)
     {
+        BulkAction bulk = new(OperatorActions.OnTicks(verb, request), _view.Cache.Now.ToUnixTimeMilliseconds())
+        {
+            IsCount = confirmed is null,
+            Confirmed = confirmed,
+            // Whoever names no job may not know of its pause, whose end would start the ticks much later.
+            LeavesOutPaused = request.Name is null && verb != "dismiss",
+        };
+
         // A cached catalog may lack the newest tenants.
         _view.Cache.Clear();
-        ILookup<HostedElection, JobSnapshot> jobs = await _view.Jobs.FindAllAsync(request.Name, request.Set);
-        return await new BulkRerun(_view.Cache.Now, failedUntil).RunAsync(jobs, cancellationToken);
+        foreach (var jobs in await _view.Jobs.FindAllAsync(request.Name, request.Set, request.Search ?? ""))
+            await bulk.ApplyAsync(jobs.Key.Election, new JobCatalog(jobs.Key.Election), jobs, timeout);
+        return BulkResult.Of(bulk);
+    }
+
+    private Task RespondAsync(HttpContext http, BulkResult result)
+    {
+        http.Response.StatusCode = StatusCodes.Status200OK;
+        return http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(result) : result, ApplicationJson.Default.BulkResult);
     }
 
     /// <summary>Responds with the plan of a repair. It needs the right to act, because it reads every job, and may campaign.</summary>
     private async Task PlanRepairAsync(HttpContext http)
     {
-        ActionRequest request = await ReadActionAsync(http);
-        try
-        {
-            RepairView plan = RepairView.Of(await PlanAsync(request, http.RequestAborted));
-            await http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(plan) : plan, ApplicationJson.Default.RepairView);
-        }
-        catch (Exception exception) when (RefusalException.Of(exception) is { } refusal)
-        {
-            throw refusal;
-        }
+        RepairView plan = RepairView.Of(await PlanAsync(await ReadActionAsync(http), http.RequestAborted));
+        await http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(plan) : plan, ApplicationJson.Default.RepairView);
     }
 
     private async Task RepairAsync(HttpContext http)
@@ -177,10 +183,8 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         }
         catch (Exception exception)
         {
-            RefusalException? refusal = RefusalException.Of(exception);
-            _logger.DashboardActionFailed(user, action, subject, (refusal ?? exception).Message);
-            if (refusal is null) throw;
-            throw refusal;
+            _logger.DashboardActionFailed(user, action, subject, (RefusalException.Of(exception) ?? exception).Message);
+            throw;
         }
         finally
         {

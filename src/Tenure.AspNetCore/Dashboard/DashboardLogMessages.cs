@@ -15,5 +15,5 @@ internal static partial class DashboardLogMessages
 
     [LoggerMessage(601, LogLevel.Information,
         "Dashboard: '{User}' requested {Ticks} failed ticks of {Jobs} jobs again; {OmittedJobs} jobs have ticks that were left out")]
-    public static partial void DashboardRerun(this ILogger logger, string user, int ticks, int jobs, int omittedJobs);
+    public static partial void DashboardRerun(this ILogger logger, string user, long ticks, int jobs, int omittedJobs);
 }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Tenure.Jobs;
 using static Tenure.AspNetCore.ActionRequest;
 
 namespace Tenure.AspNetCore;
@@ -9,10 +10,10 @@ internal static class OperatorActions
     public static Task ApplyAsync(ScheduledJob job, string verb, ActionRequest request, CancellationToken timeout) =>
         verb switch
         {
-            "run" => job.RunNowAsync(timeout),
+            "run" => job.RunNowOrRefuseAsync(timeout),
             "run-again" => job.RunAgainAsync(request.ParseTick(), timeout),
             "cancel" => CancelAsync(job, timeout),
-            "dismiss" => job.DismissFailuresAsync(timeout),
+            "dismiss" => job.DismissFailuresAsync(request.ParseFrom(), request.ParseTo(), timeout),
             "pause" => job.PauseAsync(timeout),
             "resume" => job.ResumeAsync(timeout),
             "reset" => job.ResetAsync(timeout),
@@ -20,6 +21,18 @@ internal static class OperatorActions
             "remove" => job.RemoveOrRefuseAsync(timeout),
             _ => throw RefusalException.NotFound($"A job has no action '{verb}'."),
         };
+
+    public static TickAction OnTicks(string verb, ActionRequest request)
+    {
+        TickVerb known = verb switch
+        {
+            "run-again" => TickVerb.RunFailed,
+            "run-paused" => TickVerb.RunPaused,
+            "dismiss" => TickVerb.Dismiss,
+            _ => throw RefusalException.NotFound($"Failed ticks have no action '{verb}'."),
+        };
+        return TickAction.Of(known, request.ParseFrom(), request.ParseTo(), request.AllowRepeats);
+    }
 
     public static async Task ApplyAsync(
         PartitionGroup group, string verb, ActionRequest request, CancellationToken timeout)

@@ -31,7 +31,7 @@ internal static class Redaction
         Runs = [.. details.Runs.Select(run => run with { Message = null, Output = null })],
     };
 
-    public static RerunResult Of(RerunResult result) =>
+    public static BulkResult Of(BulkResult result) =>
         result with { Omissions = [.. result.Omissions.Select(omission => omission with { Reason = Hidden })] };
 
     public static RepairView Of(RepairView plan) => plan with { Steps = [.. plan.Steps.Select(Of)] };

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Tenure.Jobs;
 
 namespace Tenure.AspNetCore;
 
@@ -19,6 +20,7 @@ internal sealed class RefusalException(int status, string message) : Exception(O
     {
         RefusalException refusal => refusal,
         JobChangedException => new(StatusCodes.Status409Conflict, exception.Message) { IsSafe = true },
+        ConsentNeededException => new(StatusCodes.Status428PreconditionRequired, exception.Message),
         LeaderElectionException { IsTransient: true } =>
             new(StatusCodes.Status503ServiceUnavailable, exception.Message),
         LeaderElectionException => new(StatusCodes.Status409Conflict, exception.Message),

@@ -20,7 +20,36 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
     {
         Description = "Run a past tick again with its own time, such as 2027-01-31T01:30:00Z. It does not wait.",
         HelpName = "TICK",
-        CustomParser = ParseTick,
+        CustomParser = result => ParseTick(result, "--run-again"),
+    };
+
+    private static readonly Option<bool> RunFailed = new("--run-failed")
+    {
+        Description = "Run all failed ticks again, the oldest first, and of a tenant job for all tenants. It does not wait.",
+    };
+
+    private static readonly Option<bool> RunPaused = new("--run-paused")
+    {
+        Description = "Run the ticks that ended pauses have skipped, and of a tenant job for all tenants. It does not wait.",
+    };
+
+    private static readonly Option<DateTimeOffset?> From = new("--from")
+    {
+        Description = "The earliest tick for --run-failed, --run-paused or --dismiss.",
+        HelpName = "TIME",
+        CustomParser = result => ParseTick(result, "--from"),
+    };
+
+    private static readonly Option<DateTimeOffset?> To = new("--to")
+    {
+        Description = "The latest tick for those.",
+        HelpName = "TIME",
+        CustomParser = result => ParseTick(result, "--to"),
+    };
+
+    private static readonly Option<bool> AllowRepeats = new("--allow-repeats")
+    {
+        Description = "Also run a tick whose period may have had its effect already.",
     };
 
     private static readonly Option<bool> Cancel = new("--cancel")
@@ -30,7 +59,7 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
 
     private static readonly Option<bool> Dismiss = new("--dismiss")
     {
-        Description = "Stop reporting the ticks that have failed so far. They stay undone.",
+        Description = "Stop reporting the ticks that have failed so far, and of a tenant job for all tenants. They stay undone.",
     };
 
     private static readonly Option<bool> Pause = new("--pause")
@@ -55,18 +84,35 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
         CustomParser = result => CommonOptions.Name(result, "--rename: the name"),
     };
 
-    public static IEnumerable<Option> Flags => [RunNow, RunAgain, Cancel, Dismiss, Pause, Resume, Reset, Rename];
+    public static IEnumerable<Option> Flags => [RunNow, RunAgain, RunFailed, RunPaused, Cancel, Dismiss, Pause, Resume, Reset, Rename];
+
+    public static IEnumerable<Option> Modifiers => [From, To, AllowRepeats];
+
+    /// <summary>Returns why the modifiers do not fit the change, or null.</summary>
+    public static string? ProblemOf(CommandResult result)
+    {
+        if (Has(From, To) && !Has(RunFailed, RunPaused, Dismiss)) return "--from and --to need --run-failed, --run-paused or --dismiss";
+        return Has(AllowRepeats) && !Has(RunNow, RunAgain, RunFailed, RunPaused, Reset)
+            ? "--allow-repeats needs --run-now, --run-again, --run-failed, --run-paused or --reset"
+            : null;
+
+        bool Has(params Option[] options) => options.Any(option => result.GetResult(option) is { Implicit: false });
+    }
 
     public static bool IsRequested(ParseResult parsed) => Flags.Any(flag => parsed.GetResult(flag) is { Implicit: false });
 
     /// <summary>Returns null if the command line asks for no change.</summary>
     public async Task<string?> ApplyAsync(ParseResult parsed)
     {
+        (DateTimeOffset? from, DateTimeOffset? to) = (parsed.GetValue(From), parsed.GetValue(To));
+        if (parsed.GetValue(AllowRepeats)) job = job.AllowRepeats();
         try
         {
+            if (parsed.GetValue(RunFailed)) return Requested(await job.RunFailedTicksAsync(from, to, cancellationToken), "failed tick");
+            if (parsed.GetValue(RunPaused)) return Requested(await job.RunPausedTicksAsync(from, to, cancellationToken), "paused tick");
             if (parsed.GetValue(RunNow)) return await RunNowAsync();
             if (parsed.GetValue(Cancel)) return await CancelAsync();
-            if (parsed.GetValue(Dismiss)) return await DismissAsync();
+            if (parsed.GetValue(Dismiss)) return Dismissed(await job.DismissFailuresAsync(from, to, cancellationToken), from ?? to);
             if (parsed.GetValue(Pause)) return await PauseAsync();
             if (parsed.GetValue(Resume)) return await ResumeAsync();
             if (parsed.GetValue(Reset)) return await ResetAsync();
@@ -77,17 +123,21 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
         {
             throw new UsageException(refusal.Message);
         }
+        catch (ArgumentException refusal)
+        {
+            throw new UsageException(refusal.Message.Split(" (Parameter '")[0]);
+        }
     }
 
     /// <summary>A time without an offset is refused, because it could be in UTC, the job's zone or this machine's.</summary>
-    private static DateTimeOffset? ParseTick(ArgumentResult result)
+    private static DateTimeOffset? ParseTick(ArgumentResult result, string flag)
     {
         string text = CommonOptions.Text(result);
         string[] formats = ["yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFK"];
         bool isTime = DateTime.TryParseExact(
             text, formats, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out DateTime tick);
         if (isTime && tick.Kind == DateTimeKind.Utc) return tick;
-        result.AddError($"--run-again '{text}': it must be a planned instant with Z or an offset, such as 2027-01-31T01:30:00Z");
+        result.AddError($"{flag} '{text}': it must be a planned instant with Z or an offset, such as 2027-01-31T01:30:00Z");
         return null;
     }
 
@@ -101,7 +151,7 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
 
     private async Task<string> RunNowAsync()
     {
-        await job.RunNowAsync(cancellationToken);
+        await job.RunNowOrRefuseAsync(cancellationToken);
         return $"will run {(before.IsRunning ? "again " : "")}{WhenItStarts()}";
     }
 
@@ -117,16 +167,35 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
         if (!await job.CancelRunAsync(cancellationToken)) return "has no run to cancel";
         return before.IsRunning
             ? $"is asked to cancel its run on '{before.Leader!.CandidateId}'; that tick gets no further attempt"
+            : before.Status.State is { RetryAt: null, Reruns: null } ? "will not run the requested ticks, which stay listed"
             : "will not start the attempt that was waiting";
     }
 
-    private async Task<string> DismissAsync()
+    private string Requested(TickActionResult result, string noun)
     {
-        await job.DismissFailuresAsync(cancellationToken);
-        IEnumerable<DateTimeOffset> left = (await job.GetStatusAsync(cancellationToken))?.FailedTicks ?? [];
-        int count = before.Status.FailedTicks.Except(left).Count();
-        string lost = before.Status.LostTicks is [] ? "" : $" and {Figures.Count(before.Status.LostTicks.Count, "lost tick")}";
-        return $"no longer reports its {(count > 0 ? Figures.Count(count, "failed tick") : "earlier failures")}{lost}";
+        if (result.Ticks == 0) return $"has no {noun} to run, or all of them already wait";
+        string when = before.Status.IsPaused ? " when it is resumed" : "";
+        return $"will run {Figures.Count(result.Ticks, noun)}{OfTenants(result)}{when}{Omitted(result)}";
+    }
+
+    private string Dismissed(TickActionResult result, DateTimeOffset? limit)
+    {
+        int lost = limit is null ? before.Status.LostTicks.Count : 0;
+        if (result.Ticks == 0 && (limit is not null || before.Status.Snapshot.HasTenants)) return "has no failed tick to dismiss";
+        string failed = result.Ticks > lost ? Figures.Count(result.Ticks - lost, "failed tick") : "earlier failures";
+        return $"no longer reports its {failed}{(lost > 0 ? $" and {Figures.Count(lost, "lost tick")}" : "")}{OfTenants(result)}"
+            + Omitted(result);
+    }
+
+    private string OfTenants(TickActionResult result) =>
+        before.Status.Snapshot.HasTenants ? $" of {Figures.Count(result.Jobs, "tenant")}" : "";
+
+    /// <summary>It goes to the standard error, so that it also shows beside JSON.</summary>
+    private static string Omitted(TickActionResult result)
+    {
+        foreach ((string reason, int jobs, string example) in result.Omissions)
+            Console.Error.WriteLine(OneLine.Of($"tenure: ticks left out in {Figures.Count(jobs, "job")}, as in '{example}': {reason}"));
+        return result.Omissions is [] ? "" : "; others are left out";
     }
 
     private async Task<string> PauseAsync()

@@ -36,14 +36,14 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     public IEnumerable<string> Lines()
     {
         List<string> lines = [.. TextTable.Of([.. Facts()])];
-        if (Job.HasTenants) return lines;
         if (Status.NextTick is not null) lines.AddRange(["", .. TextTable.Of(TickRows())]);
         if (Status.LostTicks.Count > 0)
             lines.AddRange(["", "TICKS WHOSE EFFECTS THE DATABASE HAS LOST, for `tenure repair`", .. Status.LostTicks.Select(Tick.Format)]);
-        if (Status.FailedTicks.Count > 0)
-            lines.AddRange(["", "FAILED TICKS, for --run-again or --dismiss", .. Status.FailedTicks.Select(Tick.Format)]);
+        if (Status.FailedTickCount > 0)
+            lines.AddRange(["", .. TextTable.Of([["FAILED TICKS", "UNTIL", "TICKS", "STATE"], .. Status.FailedRanges.Select(FailedRow)])]);
         if (Status.Skips.Count > 0)
             lines.AddRange(["", .. TextTable.Of([["LAST SKIPS", "UNTIL", "TICKS", "REASON"], .. Status.Skips.Select(SkipRow)])]);
+        if (Job.HasTenants) return lines;
         string[] head = ["LAST RUNS", "ATTEMPT", "STARTED", "DURATION", "CANDIDATE", "RESULT"];
         return [.. lines, "", .. Runs.Count == 0 ? ["no runs yet"] : TextTable.Of([head, .. Runs.Select(RunRow)])];
     }
@@ -73,6 +73,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         ["timeZone"] = Status.TimeZone,
         ["paused"] = Status.IsPaused,
         ["problems"] = new JsonArray([.. Problems()]),
+        ["failedTickCount"] = Status.FailedTickCount,
         ["nextTick"] = Format(Status.NextTick),
         ["lastRun"] = Runs is [var last, ..] ? Values(last) : null,
     };
@@ -91,12 +92,22 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         values["skips"] = new JsonArray([.. Status.Skips.Select(Values)]);
         values["lostTicks"] = new JsonArray([.. Status.LostTicks.Select(Tick.Format)]);
         values["failedTicks"] = new JsonArray([.. Status.FailedTicks.Select(Tick.Format)]);
+        values["failedRanges"] = new JsonArray([.. Status.FailedRanges.Select(Values)]);
         values["pendingReruns"] = new JsonArray([.. Status.PendingReruns.Select(Tick.Format)]);
         values["nextAttempt"] = Format(Status.NextAttempt);
         values["nextTicks"] = new JsonArray([.. NextTicks().Select(Tick.Format)]);
         values["runs"] = new JsonArray([.. Runs.Select(Values)]);
         return values;
     }
+
+    private static JsonObject Values(FailedTickRange range) => new()
+    {
+        ["first"] = Tick.Format(range.First),
+        ["last"] = Tick.Format(range.Last),
+        ["count"] = range.Count,
+        ["inDoubt"] = range.IsInDoubt,
+        ["requested"] = range.IsRequested,
+    };
 
     private static JsonObject Values(JobSkip skip) => new()
     {
@@ -133,6 +144,8 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         if (Set is not null) yield return ["set", Set];
         yield return ["schedule", $"{Status.Expression} in {Status.TimeZone}"];
         yield return ["version", $"{Status.Version}, for --expect"];
+        if (Status.FailedTickCount > 0)
+            yield return ["failed", $"{Figures.Count(Status.FailedTickCount, "tick")}, for --run-failed, --run-again or --dismiss"];
         if (Job.HasTenants)
         {
             yield return ["state", Status.IsPaused ? "paused for all tenants; --resume ends the pause" : "runs for each tenant"];
@@ -150,7 +163,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     {
         if (Verdict.IsOverdue) yield return "overdue";
         if (Verdict.IsFailing) yield return "failing";
-        else if (Status.FailedTicks.Count > 0) yield return "failed-ticks";
+        else if (Status.FailedTickCount > 0) yield return "failed-ticks";
         if (Verdict.HasConflict) yield return "conflict";
         if (Verdict.IsInFuture) yield return "clock";
         if (Verdict.HasLostEffects) yield return "lost-ticks";
@@ -221,6 +234,14 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
             + (run.ErrorMessage is null ? "" : $": {run.ErrorMessage}")
             + (run.IsManual && !run.Tick.IsRerun ? " (manual)" : "")
             + (run.Tick.IsRerun ? " (rerun)" : ""),
+    ];
+
+    private static string[] FailedRow(FailedTickRange range) =>
+    [
+        Tick.Format(range.First),
+        Tick.Format(range.Last),
+        $"{range.Count}",
+        range.IsRequested ? "waits to run again" : range.IsInDoubt ? "in doubt: another run may have done the work" : "undone",
     ];
 
     private static string[] SkipRow(JobSkip skip) =>

@@ -56,7 +56,7 @@ internal static class ScheduleCommand
     public static Command Create()
     {
         Command command = new("schedule", About) { Job, Json, Set, History };
-        foreach (Option flag in JobChanges.Flags.Append(Remove).Append(Expect)) command.Add(flag);
+        foreach (Option flag in JobChanges.Flags.Concat(JobChanges.Modifiers).Append(Remove).Append(Expect)) command.Add(flag);
         command.Add(ClockFlag.NoCheck);
         ElectionPlace.AddTo(command);
         command.Validators.Add(Validate);
@@ -72,7 +72,7 @@ internal static class ScheduleCommand
         string name = election.Name;
         try
         {
-            return await new ScheduledJob(election).GetStatusAsync(cancellationToken) switch
+            return await new ScheduledJob(election).ReadStatusAsync(withTenants: false, cancellationToken) switch
             {
                 { Snapshot.HasTenants: true } => $"'{name}' is a job with tenants, each of which has its own election",
                 { } job when job.Election != name =>
@@ -98,6 +98,7 @@ internal static class ScheduleCommand
         else if (given is [var flag] && !hasName) result.AddError($"{flag.Name} needs the name of a job");
         else if (result.GetResult(Expect) is not null && (given is [] || given[0] == History))
             result.AddError($"{Expect.Name} needs a change, such as --run-again");
+        else if (JobChanges.ProblemOf(result) is { } problem) result.AddError(problem);
         else if (hasName && result.GetResult(Set) is not null)
             result.AddError($"{Set.Name} is only for the list; a job's name is enough to find it");
     }
@@ -109,16 +110,16 @@ internal static class ScheduleCommand
         if (parsed.GetValue(Remove)) return await RemoveAsync(parsed, election, cancellationToken);
 
         ScheduledJob job = Open(parsed, election);
-        JobView view = await ReadAsync(parsed, election, cancellationToken);
+        JobView view = await ReadAsync(parsed, election, isShown: !JobChanges.IsRequested(parsed), cancellationToken);
         if (!JobChanges.IsRequested(parsed) && await RunnerWatch.WaitAsync(election, view.Status.Snapshot, cancellationToken))
-            view = await ReadAsync(parsed, election, cancellationToken);
+            view = await ReadAsync(parsed, election, isShown: true, cancellationToken);
         if (parsed.GetValue(History)) view = view with { Runs = await job.GetHistoryAsync(cancellationToken) };
         if (JobChanges.IsRequested(parsed)) await ClockFlag.ThrowIfWrongAsync(election, cancellationToken);
         string? done = await new JobChanges(job, view, cancellationToken).ApplyAsync(parsed);
 
         if (!parsed.GetValue(Json))
             foreach (string line in done is null ? view.Lines() : [$"'{name}' {done}"]) Console.WriteLine(OneLine.Of(line));
-        else Report.Json((done is null ? view : await ReadAsync(parsed, election, cancellationToken)).Values());
+        else Report.Json((done is null ? view : await ReadAsync(parsed, election, isShown: true, cancellationToken)).Values());
         return ExitCode.Done;
     }
 
@@ -187,11 +188,14 @@ internal static class ScheduleCommand
         return new UsageException($"there is no job '{election.Name}' {ElectionPlace.Of(parsed).Place(parsed)}: {reason}");
     }
 
-    private static async Task<JobView> ReadAsync(ParseResult parsed, LeaderElection election, CancellationToken cancellationToken)
+    private static async Task<JobView> ReadAsync(
+        ParseResult parsed, LeaderElection election, bool isShown, CancellationToken cancellationToken)
     {
         ElectionService service = ElectionPlace.Of(parsed);
         LeaderInfo? leader = await LeaderCommand.GetLeaderAsync(election, service, parsed, cancellationToken);
-        JobStatus status = await new ScheduledJob(election).GetStatusAsync(cancellationToken)
+
+        // A pause must not wait for the records of thousands of tenants.
+        JobStatus status = await new ScheduledJob(election).ReadStatusAsync(withTenants: isShown, cancellationToken)
             ?? throw await NoSuchJobAsync(parsed, election, leader, cancellationToken);
         if (status.Election != election.Name)
         {

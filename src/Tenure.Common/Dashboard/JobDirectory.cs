@@ -7,8 +7,9 @@ namespace Tenure.Dashboard;
 /// <param name="jobs">Each tenant's job has its <see cref="JobSnapshot.Source"/>.</param>
 /// <param name="tenantJobs">The whole jobs of those tenants, and those that have no tenant yet.</param>
 /// <param name="readRow">Returns the row of one of the jobs.</param>
+/// <param name="parse">Evaluates the ranges of failed ticks.</param>
 internal sealed class JobDirectory(
-    IReadOnlyList<JobSnapshot> jobs, IReadOnlyList<JobSnapshot> tenantJobs, Func<JobSnapshot, Task<JobRow>> readRow)
+    IReadOnlyList<JobSnapshot> jobs, IReadOnlyList<JobSnapshot> tenantJobs, Func<JobSnapshot, Task<JobRow>> readRow, ScheduleParser parse)
 {
     private const int FoldedRows = 3;
     private const int UnfoldedRows = 20;
@@ -39,10 +40,17 @@ internal sealed class JobDirectory(
 
     public IEnumerable<JobSnapshot> TenantsOf(JobSnapshot whole) => Tenants[(whole.Set, whole.Id)];
 
+    /// <summary>The name of a tenant job with its colon finds only its tenants, and not those of a job whose name ends alike.</summary>
+    public IEnumerable<JobSnapshot> Search(string text) =>
+        tenantJobs.Where(whole => text == $"{whole.Name}:").ToArray() is [_, ..] wholes
+            ? wholes.SelectMany(TenantsOf)
+            : jobs.Where(job => job.Name == text || TextsOf(job).Any(own => PageQuery.Matches(own, text)));
+
     /// <summary>Lists failing jobs first, then those with other problems.</summary>
     public async Task<JobPage> PageAsync(PageQuery query)
     {
-        JobSnapshot[] matching = [.. InOrder(jobs.Where(job => Passes(job, query.Filter) && Matches(job, query)))];
+        JobSnapshot[] searched = [.. Search(query.Search)];
+        JobSnapshot[] matching = [.. InOrder(searched.Where(job => Passes(job, query.Filter)))];
         ILookup<(string?, string?), JobSnapshot> found = matching.ToLookup(job => (job.Set, job.Source));
         Dictionary<(string?, string?), JobSnapshot> wholes = tenantJobs.ToDictionary(job => (job.Set, (string?)job.Id));
         IEnumerable<JobSnapshot> named = tenantJobs.Where(job => query.Matches(job.Name));
@@ -61,6 +69,7 @@ internal sealed class JobDirectory(
             Counts = Enum.GetValues<JobFilter>().ToDictionary(filter => $"{filter}".ToLowerInvariant(), CountApart),
             TenantsWithProblems = [.. TenantsIn(JobFilter.Problems)],
             FailedTicks = jobs.Sum(job => job.FailedTickCount),
+            HasFailures = searched.Any(job => job.FailedTickCount > 0 || job.State?.RetryAt is not null),
             Rows = await Task.WhenAll(all.Skip(query.Offset).Take(query.JobLimit).Select(ReadAsync)),
         };
 
@@ -83,8 +92,13 @@ internal sealed class JobDirectory(
             jobs.Where(job => job.Source is not null && Passes(job, filter)).Select(job => job.Tenant!).Distinct();
     }
 
-    public async Task<JobDetails> DetailsOfWholeAsync(JobSnapshot whole) =>
-        JobDetails.Of(await FoldAsync(whole, [.. InOrder(TenantsOf(whole))], UnfoldedRows), state: null);
+    public async Task<JobDetails> DetailsOfWholeAsync(JobSnapshot whole)
+    {
+        // The server's page does not read the whole job's record.
+        ScheduleState own = whole.State ?? SharedPause.NewRecord(expression: "", timeZone: "", set: "");
+        JobRow row = await FoldAsync(whole, [.. InOrder(TenantsOf(whole))], UnfoldedRows);
+        return JobDetails.Of(row, TenantTicks.Gather(own, TenantsOf(whole), parse), parse);
+    }
 
     private static bool Passes(JobSnapshot job, JobFilter filter) => filter switch
     {
@@ -94,9 +108,9 @@ internal sealed class JobDirectory(
         _ => true,
     };
 
-    private static bool Matches(JobSnapshot job, PageQuery query) =>
-        query.Matches(job.Name) || query.Matches(job.Label) || query.Matches(job.Tenant) || query.Matches(job.Id)
-        || query.Matches(job.Error);
+    /// <summary>Nobody searches for the digits that encode a tenant's name.</summary>
+    private static string?[] TextsOf(JobSnapshot job) =>
+        [job.Label, job.Tenant, job.Source is null ? job.Id : Uri.UnescapeDataString(job.Id), job.Error];
 
     /// <summary>Thousands of tenants must not push the other jobs to the last page.</summary>
     private static IEnumerable<JobSnapshot> InOrder(IEnumerable<JobSnapshot> jobs) => jobs
@@ -110,7 +124,7 @@ internal sealed class JobDirectory(
     {
         // A second cause must not hide among many tenants with the first.
         IEnumerable<JobSnapshot> ofEachError = tenants.Where(job => job.NeedsAttention).DistinctBy(job => job.Error);
-        JobRow row = JobRow.Of(whole);
+        JobRow row = JobRow.Of(whole, parse);
         return row with
         {
             Problem = row.Problem ?? tenants.FirstOrDefault()?.Problem,
@@ -123,6 +137,7 @@ internal sealed class JobDirectory(
                 Count(JobFilter.Paused),
                 Unread: tenants.Count(job => job.State is null),
                 tenants.Sum(job => job.FailedTickCount),
+                Retrying: tenants.Count(job => job.State?.RetryAt is not null),
                 TimeOf(tenants.Max(job => job.State?.Last?.Started)),
                 await Task.WhenAll(ofEachError.UnionBy(tenants, job => job.Id).Take(shown).Select(readRow))),
         };

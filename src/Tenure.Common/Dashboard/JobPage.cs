@@ -28,6 +28,9 @@ internal sealed record JobPage(int Total, int Found, int Problems, int Running, 
 
     public long FailedTicks { get; init; }
 
+    /// <summary>Whether a job that the search finds has a failed tick, or one that waits for its retry.</summary>
+    public bool HasFailures { get; init; }
+
     public IReadOnlyList<JobRow> Rows { get; init; } = [];
 }
 

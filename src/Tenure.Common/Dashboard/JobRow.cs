@@ -6,6 +6,8 @@ namespace Tenure.Dashboard;
 /// <summary>A <see cref="JobSnapshot"/> as JSON. Without a record, it has only its name and its problem.</summary>
 internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
 {
+    private const int MaxFailedTicks = 100;
+
     /// <inheritdoc cref="JobSnapshot.Label"/>
     public string Label { get; init; } = Name;
 
@@ -51,8 +53,10 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
     /// <summary>The next attempt or tick; null while the job is paused.</summary>
     public DateTimeOffset? Next { get; init; }
 
-    /// <summary>The ticks that wait for an operator, the newest first.</summary>
+    /// <summary>The newest of the ticks that wait for an operator, the newest first.</summary>
     public IReadOnlyList<DateTimeOffset> FailedTicks { get; init; } = [];
+
+    public long FailedTickCount { get; init; }
 
     public RunRow? Last { get; init; }
 
@@ -62,7 +66,7 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
     /// <summary>Null unless the row represents all tenants of a job.</summary>
     public TenantSummary? Tenants { get; init; }
 
-    public static JobRow Of(JobSnapshot job)
+    public static JobRow Of(JobSnapshot job, ScheduleParser parse)
     {
         JobRow row = new(job.Name, job.Id, job.Problem)
         {
@@ -87,7 +91,8 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
             IsRunAbandoned = job.Verdict.IsRunAbandoned,
             IsUnattended = job.Verdict.IsUnattended,
             Next = next is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(next.Value),
-            FailedTicks = [.. (state.FailedRanges ?? []).Reverse().Select(range => DateTimeOffset.FromUnixTimeMilliseconds(range.Last))],
+            FailedTicks = [.. job.ListFailedTicks(parse).Take(MaxFailedTicks)],
+            FailedTickCount = job.FailedTickCount,
             Last = runs.FirstOrDefault(),
             Timeline = [.. runs.Select(run => new TimelineBar(run.Started, run.Milliseconds, run.Result, run.IsCancelled))],
         };

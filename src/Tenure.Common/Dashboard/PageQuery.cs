@@ -74,7 +74,9 @@ internal sealed record PageQuery(
         || group.Members.Any(member => Matches(member.Name))
         || (group.Names?.Found > 0 && NamesOf(group.Name).Search == Search);
 
-    public bool Matches(string? name) => name?.Contains(Search, StringComparison.OrdinalIgnoreCase) == true;
+    public bool Matches(string? name) => Matches(name, Search);
+
+    public static bool Matches(string? name, string search) => name?.Contains(search, StringComparison.OrdinalIgnoreCase) == true;
 }
 
 internal enum JobFilter

@@ -10,5 +10,6 @@ internal sealed record TenantSummary(
     int Paused,
     int Unread,
     long FailedTicks,
+    int Retrying,
     DateTimeOffset? LastStart,
     IReadOnlyList<JobRow> Rows);

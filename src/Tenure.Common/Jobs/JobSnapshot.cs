@@ -15,7 +15,7 @@ internal sealed record JobSnapshot(string Id, ScheduleState? State, JobVerdict V
 
     public string? Set { get; init; } = State?.Set;
 
-    /// <summary>Whether it stands for all tenants of a job. Its record then has only the pause.</summary>
+    /// <summary>Whether it stands for all tenants of a job. Its record then has only the pause, or see <see cref="TenantTicks"/>.</summary>
     public bool HasTenants { get; init; }
 
     /// <summary>The job that this is one tenant's part of; null for any other job, and if the reader does not know.</summary>
@@ -71,6 +71,11 @@ internal sealed record JobSnapshot(string Id, ScheduleState? State, JobVerdict V
     public JobSnapshot At(DateTimeOffset now) => this with { Verdict = Verdict.At(now.ToUnixTimeMilliseconds()) };
 
     public JobSnapshot WithLeader(KnownLeader? leader) => this with { Verdict = Verdict with { Leader = leader } };
+
+    /// <summary>The newest is first. Of a range whose schedule cannot be evaluated, it has only the ends.</summary>
+    public IEnumerable<DateTimeOffset> ListFailedTicks(ScheduleParser parse) => (State?.FailedRanges ?? []).Reverse()
+        .SelectMany(range => range.TicksBy(parse)?.NewestFirst(range.First - 1, range.Last) ?? new[] { range.Last, range.First }.Distinct())
+        .Select(DateTimeOffset.FromUnixTimeMilliseconds);
 
     public IEnumerable<JobFinding> Findings() => State is null ? OtherFindings : FindingsOf(State).Concat(OtherFindings);
 

@@ -15,14 +15,6 @@ internal static class RunText
     public const string InDoubt = "another run may have done that work, so check the data, and then dismiss it, or allow a repeat "
         + "(AllowRepeats, or --allow-repeats)";
 
-    /// <summary>Why a request for many ticks has left some out; null if it has not.</summary>
-    public static string? OmissionOf(RequestedTicks request) => request switch
-    {
-        { InDoubt: > 0 } => InDoubt,
-        { HasUnknown: true } => "their schedule is not known here, so run them one by one, or dismiss them",
-        _ => null,
-    };
-
     public static string Instant(long instant) => Instant(DateTimeOffset.FromUnixTimeMilliseconds(instant));
 
     public static string Instant(DateTimeOffset time) => time.UtcDateTime.ToString(

@@ -92,8 +92,3 @@ internal sealed record RerunState(long Tick, int Attempt, int Stops, long Since,
     /// <summary>A clock that is behind the writer's must not lengthen the wait.</summary>
     public bool IsDue(long now) => now >= DueAt || now < Since;
 }
-
-/// <summary>A request to run all failed ticks of a job again.</summary>
-/// <param name="Id">Recognizes a repetition of the request.</param>
-/// <param name="NextTick">The first tick for which the queue had no room. The next request begins with it.</param>
-internal sealed record BulkRequest(long Id, long? NextTick);

@@ -65,10 +65,6 @@ internal sealed record ScheduleState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long? RemovedAt { get; init; }
 
-    /// <summary>The last request to run all failed ticks again.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public BulkRequest? BulkRequest { get; init; }
-
     /// <summary>When a set with a retention period first found the job removed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long? RetainedSince { get; init; }

@@ -34,8 +34,11 @@ internal sealed class JobList
         if (jobs.Find(name, set: null) is not [var job, ..]) return null;
         if (job.HasTenants) return await jobs.DetailsOfWholeAsync(job);
         ScheduleState? state = ScheduleFormat.ReadStored(records.First(record => record.Name == job.Id).Value.Span);
-        return JobDetails.Of(JobRow.Of(job with { State = state }), state);
+        return JobDetails.Of(JobRow.Of(job with { State = state }, NoParser), state, NoParser);
     }
+
+    /// <summary>The server evaluates no schedule, so it shows the ranges as they are stored.</summary>
+    private static TickSequence? NoParser(string expression, string timeZone) => null;
 
     private static JobDirectory DirectoryOf(
         StoreRoot root, List<(string Name, Bytes Value, JobSnapshot? Summary)> records, DateTimeOffset now)
@@ -46,7 +49,9 @@ internal sealed class JobList
         JobSnapshot[] wholes = [.. jobs.Where(job => job.Source is not null).DistinctBy(job => (job.Set, job.Source))
             .Select(job => JobSnapshot.Of(job.Source!, state: null) with { Set = job.Set, HasTenants = true })];
         Dictionary<string, Bytes> values = records.ToDictionary(record => record.Name, record => record.Value);
-        return new(jobs, wholes, job => Task.FromResult(JobRow.Of(job with { State = ScheduleFormat.ReadStored(values[job.Id].Span) })));
+        return new(jobs, wholes, job => Task.FromResult(RowOf(job)), NoParser);
+
+        JobRow RowOf(JobSnapshot job) => JobRow.Of(job with { State = ScheduleFormat.ReadStored(values[job.Id].Span) }, NoParser);
 
         JobSnapshot AsOfNow(JobSnapshot job) => job.At(now).WithLeader(job.Verdict.IsRunning ? LeaderOf(root, job.Id) : null) with
         {

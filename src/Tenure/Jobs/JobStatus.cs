@@ -57,20 +57,14 @@ public sealed class JobStatus
     /// All ticks that have failed, or that an atomic job has missed, the newest range first. A tick stays here until it succeeds in a
     /// rerun, or until <c>DismissFailuresAsync</c>.
     /// </summary>
-    public IReadOnlyList<FailedTickRange> FailedRanges => field ??=
-    [
-        .. new RangeFolding(State, Timetable.TicksOf).Summarize(State.FailedRanges ?? [])
-            .Select(range => new FailedTickRange(range)).Reverse(),
-    ];
+    public IReadOnlyList<FailedTickRange> FailedRanges =>
+        field ??= [.. TenantTicks.Summarize(State, Timetable.TicksOf).Select(range => new FailedTickRange(range)).Reverse()];
 
     /// <summary>The number of ticks in <see cref="FailedRanges"/>.</summary>
     public long FailedTickCount => Snapshot.FailedTickCount;
 
     /// <summary>The newest 1,000 ticks of <see cref="FailedRanges"/>, the newest first.</summary>
-    public IReadOnlyList<DateTimeOffset> FailedTicks => field ??=
-    [
-        .. (State.FailedRanges ?? []).Reverse().SelectMany(TicksIn).Take(MaxFailedTicks).Select(DateTimeOffset.FromUnixTimeMilliseconds),
-    ];
+    public IReadOnlyList<DateTimeOffset> FailedTicks => field ??= [.. Snapshot.ListFailedTicks(Timetable.TicksOf).Take(MaxFailedTicks)];
 
     /// <summary>
     /// The last 500 ticks whose commits the database has lost in a restore or a failover, the newest first. A tick stays here
@@ -127,9 +121,6 @@ public sealed class JobStatus
 
         bool Has(string expression, string timeZone) => Timetable.TicksOf(expression, timeZone)?.Has(instant) == true;
     }
-
-    private static IEnumerable<long> TicksIn(FailedRange range) =>
-        range.TicksBy(Timetable.TicksOf)?.NewestFirst(range.First - 1, range.Last) ?? new[] { range.Last, range.First }.Distinct();
 
     private TickSequence? Parse() => Timetable.TicksOf(Expression, TimeZone)?.With(State.Backlog).Without(Pauses.Of(State));
 }

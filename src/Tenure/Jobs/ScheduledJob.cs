@@ -7,7 +7,7 @@ namespace Tenure;
 /// <summary>
 /// Shows and controls a job, from any process that can reach its election. The container offers each job without tenants
 /// with its name as the key, and also without a key if there is only one. Under the name of a tenant job, it pauses and resumes all
-/// tenants.
+/// tenants, and runs or dismisses their ticks.
 /// </summary>
 /// <remarks>
 /// The methods throw <see cref="LeaderElectionException"/> if the service cannot be reached. Those that change the job
@@ -15,7 +15,7 @@ namespace Tenure;
 /// if a response is lost. If the outcome is unknown, the exception says so: check the status before you repeat the call,
 /// or use <see cref="IfUnchanged"/>.
 /// </remarks>
-public sealed class ScheduledJob
+public sealed partial class ScheduledJob
 {
     private readonly ILeaderElection _owner;
     private readonly TimeProvider _clock;
@@ -112,14 +112,9 @@ public sealed class ScheduledJob
     public ScheduledJob AllowRepeats() => new(this, _expected, _isWhole, allowsRepeats: true);
 
     /// <summary>Returns the next tick and the last runs, or null if the job is not stored yet, or was removed.</summary>
-    public async Task<JobStatus?> GetStatusAsync(CancellationToken cancellationToken = default)
-    {
-        CallerContext.Leave();
-        using JobHandle job = await OpenAsync(formerName: null, cancellationToken);
-        if (job.State is not { IsRemoved: false } state) return null;
-        if (job.IsWhole) return new JobStatus(JobSnapshot.Of(Name, state) with { HasTenants = true });
-        return new JobStatus(JobListing.Follow(JobSnapshot.Of(job.Name, state), await ReadWholeAsync(job, cancellationToken)));
-    }
+    /// <remarks>For a tenant job, it reads each tenant's record, and returns their failed and skipped ticks together.</remarks>
+    public Task<JobStatus?> GetStatusAsync(CancellationToken cancellationToken = default) =>
+        ReadStatusAsync(withTenants: true, cancellationToken);
 
     /// <summary>
     /// Returns up to <see cref="ScheduleOptions.HistoryLength"/> runs, the newest first, with their error messages and output
@@ -141,67 +136,9 @@ public sealed class ScheduledJob
     public Task RunNowAsync(CancellationToken cancellationToken = default) =>
         ChangeAsync(state => state.Request(), (seen, state) => seen.CheckRequest(state), ActionTraces.OfRequest, cancellationToken);
 
-    /// <inheritdoc cref="RunAgainAsync(DateTimeOffset, CancellationToken)"/>
-    public Task RunAgainAsync(Tick tick, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(tick);
-        return RunAgainAsync(tick.Time, cancellationToken);
-    }
-
-    /// <summary>
-    /// Requests another run of a past tick, with its own time and new attempts, also if the job is paused. It does not
-    /// wait for the run. If the tick still waits for a retry, that starts instead.
-    /// </summary>
-    /// <exception cref="LeaderElectionException">
-    /// It is not a past tick of this job, ten others already wait, or it needs <see cref="AllowRepeats"/>.
-    /// </exception>
-    public async Task RunAgainAsync(DateTimeOffset tick, CancellationToken cancellationToken = default)
-    {
-        CallerContext.Leave();
-        long instant = tick.ToUnixTimeMilliseconds();
-        // The history also has requested ticks, and those of former schedules.
-        bool isKnown = (await GetStatusAsync(cancellationToken))?.HasTick(instant) == true
-            || (await GetHistoryAsync(cancellationToken)).Any(run => run.Tick.Time == tick);
-        await ChangeAsync(Request, (seen, state) => seen.CheckRerun(state, instant), ActionTraces.OfRerun(instant), cancellationToken);
-
-        ScheduleState Request(ScheduleState state)
-        {
-            // This call may be the first to store the job.
-            bool isTick = isKnown || new JobStatus(JobSnapshot.Of(Name, state)).HasTick(instant);
-            string? problem = RunRequests.RerunProblem(state, instant, isTick, Timetable.TicksOf)
-                ?? (!_allowsRepeats && RepeatedEffects.IsPossible(state, instant, Timetable.TicksOf) ? RunText.InDoubt : null);
-            if (problem is not null)
-                throw new LeaderElectionException($"Job '{Name}': cannot run {Tick.Format(tick)} again: {problem}", isTransient: false);
-            if (RunRequests.PresentTick(state) != instant)
-                state = RepeatedEffects.Prepare(state, instant, _allowsRepeats, Timetable.TicksOf);
-            return RunRequests.RunAgain(state, instant, Now);
-        }
-    }
-
-    /// <summary>
-    /// Requests another run of each failed tick in a range of time, the oldest first. They take turns with the planned ticks, and a pause
-    /// holds them back. It does not wait for the runs. Ticks that are <see cref="FailedTickRange.IsInDoubt"/> stay listed.
-    /// </summary>
-    /// <param name="from">The earliest tick; by default the oldest.</param>
-    /// <param name="to">The latest tick; by default the newest.</param>
-    /// <param name="cancellationToken">Ends the requests.</param>
-    /// <returns>How many ticks this call has requested.</returns>
-    /// <exception cref="LeaderElectionException">The range has failed ticks, and none of them can run.</exception>
-    public Task<long> RunFailedTicksAsync(
-        DateTimeOffset? from = null, DateTimeOffset? to = null, CancellationToken cancellationToken = default) =>
-        RequestAsync(RangeRequests.Request, SpanOf(from, to), cancellationToken);
-
-    /// <summary>
-    /// Requests a run of each tick that was skipped by a pause within a range of time. They are listed as failed until they have succeeded.
-    /// </summary>
-    /// <inheritdoc cref="RunFailedTicksAsync"/>
-    public Task<long> RunPausedTicksAsync(
-        DateTimeOffset? from = null, DateTimeOffset? to = null, CancellationToken cancellationToken = default) =>
-        RequestAsync(RangeRequests.RequestPaused, SpanOf(from, to), cancellationToken);
-
     /// <summary>
     /// Cancels the present run, or else the retry or rerun that waits. Its tick gets no further attempt, and later ticks
-    /// are not affected. It does not wait for the end of the run.
+    /// are not affected. It does not wait for the end of the run. A request for a range ends too, and its ticks stay listed.
     /// </summary>
     /// <returns>False if there was nothing to cancel.</returns>
     public async Task<bool> CancelRunAsync(CancellationToken cancellationToken = default)
@@ -209,7 +146,7 @@ public sealed class ScheduledJob
         CallerContext.Leave();
         long? tick = null;
         bool isCancelled = false;
-        ActionTrace trace = (before, after) => ActionTraces.OfCancellation(tick!.Value, before, after);
+        ActionTrace trace = (before, after) => tick is null ? null : ActionTraces.OfCancellation(tick.Value, before, after);
         await ChangeAsync(Cancel, (seen, state) => seen.CheckCancellation(state), trace, cancellationToken);
         return isCancelled;
 
@@ -217,32 +154,11 @@ public sealed class ScheduledJob
         {
             // After a conflict, a later tick may be running.
             tick ??= RunRequests.PresentTick(state);
-            if (tick is null) return state;
-            ScheduleState changed = RunRequests.Cancel(state, tick.Value);
+            ScheduleState changed = tick is null ? RangeRequests.Withdraw(state) : RunRequests.Cancel(state, tick.Value);
             isCancelled =
                 changed != state || state.Runs.FirstOrDefault(run => run.Tick == tick) is { IsCancelled: true };
             return changed;
         }
-    }
-
-    /// <summary>
-    /// Empties <see cref="JobStatus.FailedTicks"/> and <see cref="JobStatus.LostTicks"/>, and ends the health check's report of the
-    /// failures so far. The history stays. After <see cref="IfUnchanged"/>, later failures stay too.
-    /// </summary>
-    public Task DismissFailuresAsync(CancellationToken cancellationToken = default) => DismissFailuresAsync(null, null, cancellationToken);
-
-    /// <summary>Takes the failed and the lost ticks in a range of time off their lists. They stay undone.</summary>
-    /// <param name="from">The earliest tick; null for the oldest.</param>
-    /// <param name="to">The latest tick; null for the newest.</param>
-    /// <param name="cancellationToken">Ends the requests.</param>
-    public Task DismissFailuresAsync(DateTimeOffset? from, DateTimeOffset? to, CancellationToken cancellationToken = default)
-    {
-        TickSpan span = SpanOf(from, to);
-        return ChangeAsync(
-            state => _expected?.Dismiss(state, span, Timetable.TicksOf) ?? FailedTicks.Dismiss(state, span, Timetable.TicksOf),
-            (seen, state) => seen.CheckDismissal(state),
-            _expected is null ? ActionTraces.OfDismissal(span) : (_, after) => _expected.CheckDismissal(after) is null ? false : null,
-            cancellationToken);
     }
 
     /// <summary>
@@ -275,7 +191,9 @@ public sealed class ScheduledJob
         {
             long now = Timetable.LatestNow(clock);
             if (!_allowsRepeats && EarlyTicks.AreTooMany(state, committed: [], now))
-                throw Refusal("has run too many ticks early to skip them, so wait, or allow repeats (AllowRepeats, or --allow-repeats)");
+                throw new ConsentNeededException(
+                    $"Job '{Name}' has run too many ticks early to skip them, so wait, "
+                    + "or allow repeats (AllowRepeats, or --allow-repeats)");
             return EarlyTicks.Reset(state, _allowsRepeats ? [] : EarlyTicks.Find(state, committed: [], now), now, Timetable.TicksOf);
         }
     }
@@ -285,11 +203,17 @@ public sealed class ScheduledJob
     /// keeps its election, its fence and the <see cref="Tick.Id"/> of its ticks.
     /// </summary>
     /// <exception cref="ArgumentException">The text cannot be a name.</exception>
-    /// <exception cref="LeaderElectionException">Another job has or had that name, or the job's fence allows only one.</exception>
+    /// <exception cref="LeaderElectionException">The name is or was in use, or the job's fence allows only one.</exception>
     public async Task RenameAsync(string newName, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
         FencingToken.ThrowIfNotName(newName, nameof(newName));
+        if (newName.Length > JobDefinition.MaxNameLength)
+            throw new ArgumentException($"A job's name has at most {JobDefinition.MaxNameLength} characters.", nameof(newName));
+        string? user = _set?.FindTenantJob(newName) is not null ? "a job with tenants"
+            : newName == Name ? null : await JobAlias.FindOtherUseAsync(_owner, newName, cancellationToken);
+        if (user is not null) throw Refusal($"cannot be renamed to '{newName}', because {user} has that name; choose another one");
+
         // An alias cannot be taken back, so none is written for a job that does not exist.
         await ChangeAsync(state => state.HasFixedName ? throw FixedName() : state, CheckSettings, trace: null, cancellationToken);
         using JobHandle job = await JobAlias.OpenAsync(_owner, newName, formerName: Name, cancellationToken);
@@ -322,28 +246,29 @@ public sealed class ScheduledJob
             throw new LeaderElectionException($"Job '{Name}' is already removed, and has no history left", isTransient: false);
     }
 
+    /// <summary>As <see cref="RunNowAsync"/>, for an operator, who may not know that an atomic job's period has had its run.</summary>
+    internal Task RunNowOrRefuseAsync(CancellationToken cancellationToken) => ChangeAsync(
+        state => _allowsRepeats || !RepeatedEffects.IsPeriodServed(state, Now, Timetable.TicksOf) ? state.Request() : throw PeriodServed(),
+        (seen, state) => seen.CheckRequest(state),
+        ActionTraces.OfRequest,
+        cancellationToken);
+
+    /// <param name="withTenants">False to read only the pause of a tenant job, in one request.</param>
+    /// <param name="cancellationToken">Ends the requests.</param>
+    internal async Task<JobStatus?> ReadStatusAsync(bool withTenants, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        using JobHandle job = await OpenAsync(formerName: null, cancellationToken);
+        if (job.State is not { IsRemoved: false } state) return null;
+        if (!job.IsWhole) return new(JobListing.Follow(JobSnapshot.Of(job.Name, state), await ReadWholeAsync(job, cancellationToken)));
+
+        List<string> names = withTenants ? await WholeJob.ListTenantsAsync(_owner, job, _set?.Registered ?? [], cancellationToken) : [];
+        JobListing tenants = await JobListing.OfAsync(JobHandle.CandidateOf(_owner)!, names, cancellationToken);
+        return new(JobSnapshot.Of(Name, TenantTicks.Gather(state, tenants.Jobs, Timetable.TicksOf)) with { HasTenants = true });
+    }
+
     /// <summary>For a caller that knows the name to be that of a job with tenants.</summary>
     internal ScheduledJob AsWhole() => new(this, _expected, isWhole: true);
-
-    private static TickSpan SpanOf(DateTimeOffset? from, DateTimeOffset? to) => from > to
-        ? throw new ArgumentException("The range of ticks ends before it begins.", nameof(to))
-        : new(from?.ToUnixTimeMilliseconds() ?? 0, to?.ToUnixTimeMilliseconds() ?? long.MaxValue);
-
-    private async Task<long> RequestAsync(
-        Func<ScheduleState, TickSpan, bool, ScheduleParser, RequestedTicks> request, TickSpan span, CancellationToken cancellationToken)
-    {
-        long requested = 0;
-        await ChangeAsync(Request, (seen, state) => seen.CheckDismissal(state), ActionTraces.OfRange(span), cancellationToken);
-        return requested;
-
-        ScheduleState Request(ScheduleState state)
-        {
-            RequestedTicks result = request(state, span, _allowsRepeats, Timetable.TicksOf);
-            requested = result.Requested;
-            if (requested == 0 && RunText.OmissionOf(result) is { } omission) throw Refusal($"can run none of these ticks: {omission}");
-            return result.State;
-        }
-    }
 
     private static string? CheckSettings(JobVersion seen, ScheduleState state) => seen.CheckSettings(state);
 
@@ -352,7 +277,7 @@ public sealed class ScheduledJob
         CallerContext.Leave();
         if (IsDeclared) throw InUse("this application has registered it");
         using JobHandle job = await ReadAsync(cancellationToken);
-        if (job.State is null) throw await WholeJob.FindAsync(_owner, Name, cancellationToken) is null ? NotFound() : OnlyPauses();
+        if (job.State is null) throw await WholeJob.FindAsync(_owner, Name, cancellationToken) is null ? NotFound() : NeedsTenant();
         ConditionOf((seen, state) => seen.CheckRuns(state), whole: null)?.Invoke(job.State);
         if (await job.GetLivingLeaderAsync(cancellationToken) is { } leader) throw InUse($"'{leader.CandidateId}' leads it");
 
@@ -381,28 +306,37 @@ public sealed class ScheduledJob
     private Task<ScheduleState?> ReadWholeAsync(JobHandle job, CancellationToken cancellationToken) => WholeJob.FindAsync(
         _owner, job.IsWhole ? "" : TenantJobName.Split(job.State?.Name ?? job.Name).Source, cancellationToken);
 
-    private Task ChangeAsync(Func<ScheduleState, ScheduleState> change, Check check, ActionTrace? trace, CancellationToken token) =>
-        ChangeAsync((state, _) => change(state), check, trace, isPause: false, token);
+    private Task<JobHandle> OpenToChangeAsync(CancellationToken cancellationToken) =>
+        OpenAsync(_set?.FindPlan(Name)?.Election is { } election && election != Name ? election : null, cancellationToken);
 
-    private Task ChangePauseAsync(Func<ScheduleState, ScheduleState?, ScheduleState> change, CancellationToken cancellationToken) =>
-        ChangeAsync(change, CheckSettings, ActionTraces.OfPauseOrResumption, isPause: true, cancellationToken);
+    private async Task ChangeAsync(Func<ScheduleState, ScheduleState> change, Check check, ActionTrace? trace, CancellationToken token)
+    {
+        CallerContext.Leave();
+        using JobHandle job = await OpenToChangeAsync(token);
+        if (job.IsWhole) throw NeedsTenant();
+        await ChangeAsync(job, (state, _) => change(state), check, trace, token);
+    }
+
+    private async Task ChangePauseAsync(Func<ScheduleState, ScheduleState?, ScheduleState> change, CancellationToken token)
+    {
+        CallerContext.Leave();
+        using JobHandle job = await OpenToChangeAsync(token);
+        await ChangeAsync(job, change, CheckSettings, ActionTraces.OfPauseOrResumption, token);
+
+        // A job that has got tenants leaves its former record, and only its code shows which of the two is in use.
+        if (!job.IsWhole && !IsDeclared && await WholeJob.FindAsync(_owner, Name, token) is not null)
+            await new ScheduledJob(this, expected: null, isWhole: true).ChangePauseAsync(change, token);
+    }
 
     /// <summary>The change gets the job's state, and for a tenant also that of its whole job.</summary>
     private async Task ChangeAsync(
-        Func<ScheduleState, ScheduleState?, ScheduleState> change, Check check, ActionTrace? trace, bool isPause, CancellationToken token)
+        JobHandle job, Func<ScheduleState, ScheduleState?, ScheduleState> change, Check check, ActionTrace? trace, CancellationToken token)
     {
-        CallerContext.Leave();
         SchedulePlan? plan = _set?.FindPlan(Name);
-        using JobHandle job = await OpenAsync(formerName: plan?.Election == Name ? null : plan?.Election, token);
-        if (job.IsWhole && !isPause) throw OnlyPauses();
         ScheduleState? whole = await ReadWholeAsync(job, token);
         job.Condition = ConditionOf(check, whole);
         await job.ChangeAsync(
             stored => Task.FromResult<ScheduleState?>(change(SharedPause.Follow(Existing(stored), whole), whole)), trace, token);
-
-        // A job that has got tenants leaves its former record, and only its code shows which of the two is in use.
-        if (isPause && !job.IsWhole && !IsDeclared && await WholeJob.FindAsync(_owner, Name, token) is not null)
-            await new ScheduledJob(this, expected: null, isWhole: true).ChangePauseAsync(change, token);
 
         ScheduleState Existing(ScheduleState? stored)
         {
@@ -428,8 +362,11 @@ public sealed class ScheduledJob
             : "Check the name, and start a replica"),
         isTransient: false);
 
-    private LeaderElectionException OnlyPauses() =>
-        Refusal($"can only be paused or resumed as a whole; for other actions, name one tenant, as in '{Name}:TENANT'");
+    private LeaderElectionException NeedsTenant() => Refusal($"has tenants, and this action needs one of them, as in '{Name}:TENANT'");
+
+    private ConsentNeededException PeriodServed() => new(
+        $"Job '{Name}' already has a run in the present period, and another one has an effect of its own, so run a failed tick again "
+        + "instead, or allow a repeat (--allow-repeats)");
 
     private LeaderElectionException FixedName() =>
         Refusal("cannot be renamed, because its fence outside SQL would refuse it under another name");

@@ -67,6 +67,45 @@ public sealed class ScheduleCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task It_shows_dismisses_and_runs_a_range_for_all_tenants()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        bool fails = true;
+        builder.Services.AddTenure("shop").WithoutDatabase(election => election.UseLocal(_job.Folder["elections"]))
+            .UseTenants<IServiceProvider>((_, _) => Task.FromResult<string[]>(["acme", "globex"]))
+            .AddTenantJob<IServiceProvider>(
+                "report", "0 0 1 1 *", (_, _, _) => fails ? throw new FormatException() : Task.CompletedTask, job => job.Attempts = 1);
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        JobSet jobs = host.Services.GetRequiredService<JobSet>();
+        foreach (ScheduledJob tenant in new[] { jobs.GetJob("report", "acme"), jobs.GetJob("report", "globex") })
+        {
+            await Eventually.HasAsync("the job is stored", tenant.GetStatusAsync);
+            for (int year = 2020; year < 2023; year++) await tenant.RunAgainAsync(new DateTimeOffset(year, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        }
+
+        await ListsAsync(6);
+        fails = false;
+
+        CommandOutput shown = await _job.ScheduleAsync(), dismissed = await _job.ScheduleAsync("--dismiss", "--to", "2020-06-01T00:00Z");
+        JsonNode left = await _job.JsonAsync();
+        CommandOutput backwards = await _job.ScheduleAsync("--run-failed", "--from", "2022-01-01T00:00Z", "--to", "2021-01-01T00:00Z");
+        CommandOutput stray = await _job.ScheduleAsync("--pause", "--allow-repeats");
+        CommandOutput requested = await _job.ScheduleAsync("--run-failed", "--from", "2022-01-01T00:00Z");
+        await ListsAsync(2);
+        await host.StopAsync();
+
+        shown.Lines.ShouldContain("2020-01-01T00:00:00Z  2022-01-01T00:00:00Z  6      undone");
+        dismissed.Text.ShouldBe("'report' no longer reports its 2 failed ticks of 2 tenants");
+        ((int)left["failedTickCount"]!, (string)left["failedRanges"]![0]!["first"]!).ShouldBe((4, "2021-01-01T00:00:00Z"));
+        (backwards.ExitCode, stray.ExitCode).ShouldBe((2, 2));
+        requested.Text.ShouldBe("'report' will run 2 failed ticks of 2 tenants");
+
+        Task ListsAsync(int count) => Eventually.IsTrueAsync(
+            $"{count} ticks are listed", async token => (await jobs.GetJob("report").GetStatusAsync(token))!.FailedTickCount == count);
+    }
+
+    [Fact]
     public async Task A_cancel_ends_the_command_and_its_tick_can_run_again()
     {
         const string Script = "echo $$ $TENURE_TICK $TENURE_MANUAL $TENURE_RERUN; [ $TENURE_RERUN = 1 ] || exec sleep 600";

@@ -39,28 +39,25 @@ public sealed class BulkRerunTests
     }
 
     [Fact]
-    public async Task A_job_takes_ten_ticks_at_a_time()
+    public async Task One_request_runs_more_ticks_than_the_record_has_runs_and_its_repetition_runs_none()
     {
         await using Replica replica = await Replica.StartAsync(
-            builder => builder.Services.AddShop().AddJob<IServiceProvider>("report", "0 0 29 2 *", (_, _) => Fail()));
+            builder => builder.Services.AddShop().AddJob<IServiceProvider>("report", "0 0 28 2 *", (_, _) => Fail()));
         ScheduledJob job = replica.App.Services.GetRequiredService<ScheduledJob>();
         await Eventually.HasAsync("the job is stored", job.GetStatusAsync);
-        for (int failed = 1; failed <= 11; failed++)
+        for (int failed = 1; failed <= 25; failed++)
         {
-            await job.RunAgainAsync(new DateTimeOffset(1980 + (4 * failed), 2, 29, 0, 0, 0, TimeSpan.Zero));
+            await job.RunAgainAsync(new DateTimeOffset(1980 + failed, 2, 28, 0, 0, 0, TimeSpan.Zero));
             await Eventually.IsTrueAsync("it has failed", async token => (await job.GetStatusAsync(token))!.FailedTicks.Count == failed);
         }
 
-        object confirmed = await CountsAsync(replica, ticks: 10, runs: 11);
-        JsonElement result = await PostAsync(replica, "run-again", confirmed);
+        object confirmed = await CountsAsync(replica, ticks: 25, runs: 25);
+        TicksOf(await PostAsync(replica, "run-again", confirmed)).ShouldBe(25);
 
-        TicksOf(result).ShouldBe(10);
-        result.GetProperty("omissions").GetRawText().ShouldContain("only 10 ticks of a job can wait");
-        object second = await CountsAsync(replica, ticks: 10, runs: 21);
+        object second = await CountsAsync(replica, ticks: 25, runs: 50);
         TicksOf(await PostAsync(replica, "run-again", confirmed)).ShouldBe(0, "it is a repetition");
-        await PostAsync(replica, "run-again", second);
-        await CountsAsync(replica, ticks: 10, runs: 31);
-        (await job.GetStatusAsync())!.Runs.Take(10).ShouldContain(run => run.Tick.Time.Year == 2024, "the eleventh gets its turn");
+        TicksOf(await PostAsync(replica, "dismiss", confirmed)).ShouldBe(0, "nobody has seen the new failures");
+        TicksOf(await PostAsync(replica, "dismiss", second)).ShouldBe(25);
     }
 
     private static int TicksOf(JsonElement result) => result.GetProperty("ticks").GetInt32();

@@ -11,6 +11,7 @@ public sealed class OperatorTests(Browser browser) : IAsyncLifetime
     private readonly ConcurrentQueue<DateTimeOffset> _effects = [];
     private readonly List<OpenPage> _pages = [];
     private volatile Func<CancellationToken, Task> _work = _ => Task.CompletedTask;
+    private CancellationToken _lost;
     private Replica _replica = null!;
 
     private ScheduledJob Job => _replica.Jobs.GetJob("invoices");
@@ -145,6 +146,70 @@ public sealed class OperatorTests(Browser browser) : IAsyncLifetime
 
     [SkippableFact]
     [Trait("Category", "All")]
+    public async Task A_cancelled_run_does_not_bring_back_a_failure_that_was_repaired()
+    {
+        await FailAsync();
+        OpenPage open = await OpenAsync();
+        await open.BeginAsync("Run the failed tick again");
+        await open.ConfirmAsync();
+        await StatusAsync(status => status.FailedTicks is []);
+        await HangAsync();
+        await open.PollAsync("#job-facts", "Conditionrunning");
+
+        await open.BeginAsync("Cancel run");
+        await open.ConfirmAsync();
+
+        await open.PollAsync("#job-facts", "Conditioncancelled");
+        await open.PollAsync("#summary", "No problems");
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task A_cancelled_run_that_has_finished_its_work_runs_again_only_with_consent()
+    {
+        TaskCompletionSource work = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await HangAsync(work.Task);
+        await Job.CancelRunAsync();
+        await Eventually.IsTrueAsync("the run has been cancelled", () => _lost.IsCancellationRequested);
+        work.SetResult();
+        await StatusAsync(status => status.Runs[0].Result == RunResult.Failed);
+        OpenPage open = await OpenAsync();
+
+        await open.Page.Locator("#run-rows").GetByText("Run again", new() { Exact = true }).ClickAsync();
+
+        await open.ShowsAsync("#confirm-consent", "its work may have finished");
+        (await open.Page.EvaluateAsync<bool>("() => byId('confirm-form').checkValidity()")).ShouldBeFalse();
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task Back_closes_a_dialog()
+    {
+        OpenPage open = await OpenAsync();
+        await open.BeginAsync("Pause");
+
+        await open.Page.GoBackAsync();
+
+        await open.Page.Locator("#confirm").WaitForAsync(new() { State = WaitForSelectorState.Hidden });
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task A_replica_that_hangs_makes_the_page_stale_within_five_seconds()
+    {
+        OpenPage open = await OpenAsync(job: null);
+        await open.Page.Clock.InstallAsync();
+        await open.PollAsync("#summary", "No problems");
+        await open.Page.RouteAsync("**/api/state*", _ => { });
+        await open.Page.EvaluateAsync("() => { refresh(); }");
+
+        await open.Page.Clock.RunForAsync(5000);
+
+        (await open.Page.InnerTextAsync("#summary")).ShouldBe("The state is unknown");
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
     public async Task On_a_phone_a_running_job_reads_running()
     {
         await HangAsync();
@@ -240,6 +305,7 @@ public sealed class OperatorTests(Browser browser) : IAsyncLifetime
         TaskCompletionSource began = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _work = lost =>
         {
+            _lost = lost;
             began.SetResult();
             return until ?? Task.Delay(Timeout.Infinite, lost);
         };

@@ -37,7 +37,7 @@ public sealed class PageTests(Browser browser)
         await open.PollAsync("#job-facts", "1 failed tick");
         await open.PollAsync("#summary", "1 job needs attention");
         await ShouldBeAccessibleAsync(open);
-        await open.Page.Locator("#failure-rows button").PressAsync("Enter");
+        await open.Page.Locator("#failure-rows button").First.PressAsync("Enter");
         await open.Page.Keyboard.PressAsync("Tab");
         await open.Page.Keyboard.PressAsync("Enter");
         await open.PollAsync("#run-rows tr", "run againsucceeded");

@@ -99,6 +99,63 @@ public sealed class TenantPageTests(Browser browser)
         (await open.Page.GetByLabel("Search").InputValueAsync()).ShouldBe("t7");
     }
 
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task A_search_finds_neither_the_tenants_of_a_similar_job_nor_the_digits_of_an_encoding()
+    {
+        await using Replica replica = await StartAsync(["50% off", .. Numbered(24)], shop => shop
+            .AddTenantJob<IServiceProvider>("rebill", Schedule.Never, (_, _, _) => Task.CompletedTask));
+        await using OpenPage open = await OpenPage.OpenAsync(await browser.StartAsync(), replica.Url);
+        await open.Page.GetByRole(AriaRole.Link, new() { Name = "bill", Exact = true }).ClickAsync();
+
+        await open.Page.GetByText("Show all 25 tenants").ClickAsync();
+
+        await open.PollAsync("#job-rows", "bill:t9");
+        (await open.Page.Locator("#job-rows tr").CountAsync()).ShouldBe(25);
+        await open.Page.GetByLabel("Search").FillAsync("25");
+        await open.PollAsync("#no-jobs", "No job matches");
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task A_paused_tenant_with_a_rejected_schedule_says_both()
+    {
+        Dictionary<string, Schedule> schedules = new() { ["t0"] = new("0 0 29 2 *") };
+        await using Replica replica = await StartAsync(
+            ["t0"], shop => shop.UseTenantSchedules<IServiceProvider>("remind", (_, _) => Task.FromResult(schedules)));
+        await replica.Jobs.GetJob("remind", "t0").PauseAsync();
+        schedules = new() { ["t0"] = new("never on Sundays") };
+        await Should.ThrowAsync<FormatException>(() => replica.Jobs.RefreshAsync());
+
+        await using OpenPage open = await OpenPage.OpenAsync(await browser.StartAsync(), replica.Url);
+
+        await open.PollAsync("#job-rows", "paused, schedule rejected");
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task A_job_cannot_take_a_name_that_is_in_use_or_too_long()
+    {
+        await using Replica replica = await StartAsync(["acme"], shop => shop
+            .AddJob<IServiceProvider>("report", Schedule.Never, Replica.Succeed)
+            .RunWhileLeader<IServiceProvider>("outbox", (_, lost) => Task.Delay(Timeout.Infinite, lost)));
+        await using OpenPage open = await OpenPage.OpenAsync(await browser.StartAsync(), replica.Url);
+        open.RequestsMayFail = true;
+        await open.PollAsync("#election-rows tr:has-text('outbox')", "web-1");
+        await open.Page.GetByRole(AriaRole.Link, new() { Name = "report", Exact = true }).ClickAsync();
+        await open.BeginAsync("Rename");
+
+        foreach ((string name, string refusal) in new[]
+            { ("bill", "a job with tenants"), ("outbox", "an election"), ("shop", "an application"), (new('x', 300), "at most 200") })
+        {
+            await open.Page.GetByLabel("New name").FillAsync(name);
+            await open.ConfirmAsync();
+            await open.ShowsAsync("#confirm-error", refusal);
+        }
+
+        (await replica.Jobs.GetJob("report").GetStatusAsync())!.Name.ShouldBe("report");
+    }
+
     [Fact]
     public async Task A_search_for_its_name_finds_the_whole_job_and_no_former_one()
     {
@@ -189,8 +246,8 @@ public sealed class TenantPageTests(Browser browser)
                 .AddTenantJob<IServiceProvider>("remind", "0 0 29 2 *", (_, _, _) => throw new FormatException());
             add?.Invoke(shop);
         });
-        await Eventually.IsTrueAsync(
-            "all are stored", async token => (await replica.Jobs.ListJobsAsync(token)).Count == 2 * tenants.Length);
+        await Eventually.IsTrueAsync("all are stored", async token =>
+            (await replica.Jobs.ListJobsAsync(token)).Count(job => job.Name.Split(':')[0] is "bill" or "remind") == 2 * tenants.Length);
         return replica;
     }
 }

@@ -38,7 +38,7 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
 
         ScheduledJob bill = replica.Services.GetRequiredService<JobSet>().GetJob(job);
         await bill.DismissFailuresAsync(from: null, to: At(day: 10, hour: 12));
-        (await bill.RunFailedTicksAsync()).ShouldBe(4);
+        (await bill.RunFailedTicksAsync()).Ticks.ShouldBe(4);
         await WaitForHealthAsync(replica, HealthStatus.Healthy);
         (await database.ReadAsync()).ShouldBe(["15", "11", "12", "13", "14"]);
 

@@ -73,7 +73,7 @@ public sealed class RollingApplicationTests
         await RunOneTickAsync("new", typeof(OfficeService), afterHours: 130, effects: 1);
         await RunOneTickAsync("rollback", Previous.Value, afterHours: 1, effects: 2);
         IHost host = await office.StartAsync("newer", typeof(OfficeService));
-        (await host.Services.GetRequiredService<JobSet>().GetJob("billing").RunFailedTicksAsync()).ShouldBe(129);
+        (await host.Services.GetRequiredService<JobSet>().GetJob("billing").RunFailedTicksAsync()).Ticks.ShouldBe(129);
 
         await Eventually.IsTrueAsync("all hours are billed", async _ => (await database.EffectsAsync("billing")).Count == 131);
         (await database.EffectsAsync("billing")).Select(effect => effect.Tick).ShouldBeUnique();

@@ -52,6 +52,20 @@ public sealed class JobListTests : ServiceTest
     }
 
     [Fact]
+    public async Task Millions_of_failed_ticks_are_counted_in_a_few_rows()
+    {
+        FailedRange millions = new(1000) { End = new(3_000_000_000, Count: 3_000_000, new("* * * * * *", "UTC")) };
+        FailedRange[] ranges = [millions, .. Enumerable.Range(0, 600).Select(index => new FailedRange(Now - 600 + index))];
+        await WriteAsync("tenure-record:bill:schedule", Stored(Daily with { FailedRanges = ranges }));
+
+        JsonElement details = await ReadAsync("job?name=bill");
+
+        details.GetProperty("job").GetProperty("failedTickCount").GetInt64().ShouldBe(3_000_600);
+        details.GetProperty("failedRanges").EnumerateArray().Sum(range => range.GetProperty("count").GetInt64()).ShouldBe(3_000_600);
+        details.GetRawText().Length.ShouldBeLessThan(12_000);
+    }
+
+    [Fact]
     public async Task An_idle_job_of_a_set_is_no_election_without_a_leader()
     {
         await WriteAsync("tenure-record:alone:schedule", Stored(Daily));

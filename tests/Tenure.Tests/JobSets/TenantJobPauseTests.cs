@@ -132,7 +132,34 @@ public sealed class TenantJobPauseTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_whole_job_has_no_other_action()
+    public async Task Another_process_runs_and_dismisses_the_ticks_of_a_pause_for_the_tenants_of_both_names()
+    {
+        await (await StartAsync()).StopAsync();
+        _tenants = ["a", "new"];
+        await (await StartAsync("invoice", formerName: "bill")).StopAsync();
+        using LeaderElection outside = Open("invoice");
+        ScheduledJob job = new(outside, _replicas.Clock);
+        DateTimeOffset start = _replicas.Clock.GetUtcNow();
+        await job.PauseAsync();
+        _replicas.Clock.Advance(3.5 * Hour);
+        (await Should.ThrowAsync<LeaderElectionException>(job.RunPausedTicksAsync())).Message.ShouldContain("resume it first");
+        await job.ResumeAsync();
+
+        TickActionResult requested = await job.RunPausedTicksAsync(from: start + (1.5 * Hour));
+        TickActionResult dismissed = await job.DismissFailuresAsync(start + (2.5 * Hour), to: null);
+
+        requested.Ticks.ShouldBe(2 * requested.Jobs);
+        (dismissed.Ticks, dismissed.Omissions.Count).ShouldBe((requested.Jobs, 0));
+        JobStatus status = (await job.GetStatusAsync())!;
+        (status.FailedTickCount, status.FailedRanges.ShouldHaveSingleItem().IsRequested).ShouldBe((requested.Jobs, true));
+        await Should.ThrowAsync<LeaderElectionException>(job.IfUnchanged(status.Version).DismissFailuresAsync());
+        await StartAsync("invoice", formerName: "bill");
+        await _replicas.AdvanceAsync(TimeSpan.FromMinutes(1));
+        _replicas.Ticks.ShouldBe(["bill:a 02:00", "bill:new 02:00"]);
+    }
+
+    [Fact]
+    public async Task The_whole_job_has_no_run_of_its_own()
     {
         await StartAsync();
 

@@ -2,7 +2,9 @@
 
 // Only the browser knows the page's address: a proxy may strip a prefix, and the last slash may be missing.
 const apiUrl = `${location.origin}${location.pathname.replace(/\/*$/, "/")}${source.api}`;
+const maxAge = 4500;
 let timer = 0;
+let staleTimer = 0;
 let polls = 0;
 
 // A token can have more digits than a number of JavaScript.
@@ -75,6 +77,9 @@ function putControls(search, filter) {
 }
 
 function show(job, details) {
+  // A replica that hangs lets a request wait for much longer. During an outage each response is that slow, and says so itself.
+  clearTimeout(staleTimer);
+  if (!isOutage()) staleTimer = setTimeout(() => document.hidden ? suspend() : showFailure(source.silence), maxAge);
   document.body.classList.remove("stale");
   document.body.classList.toggle("can-act", canAct());
   byId("stale").hidden = true;
@@ -92,6 +97,7 @@ function show(job, details) {
 }
 
 function showFailure(error) {
+  clearTimeout(staleTimer);
   document.body.classList.add("stale");
   putHeadline("The state is unknown", [], "bad");
   const sentences = [error, state && `You see its state as of ${moment(state.now)}.`, source.advice];
@@ -100,6 +106,7 @@ function showFailure(error) {
 
 // A hidden tab does not poll, so its title must not go on reporting health.
 function suspend() {
+  clearTimeout(staleTimer);
   document.body.classList.add("stale");
   putHeadline("Loading …", [], "");
   document.title = "Tenure";
@@ -140,5 +147,9 @@ byId("filters").addEventListener("change", event => changeView({ filter: event.t
 for (const id of ["more-groups", "more-elections"])
   byId(id).addEventListener("click", () => changeView({ limit: Math.min(1000, shown.limit * 4) }));
 document.addEventListener("visibilitychange", () => { if (!document.hidden) refresh(); });
-addEventListener("hashchange", refresh);
+addEventListener("hashchange", () => {
+  // After Back, a dialog would seem to be about the job behind it.
+  byId("confirm").close();
+  refresh();
+});
 restoreView();

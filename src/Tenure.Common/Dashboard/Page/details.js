@@ -14,10 +14,10 @@ function showJobDetails(chosen, { value: details, error }) {
   }
   if (!details) return;
   putActions(byId("job-actions"), jobActions(details));
-  showFacts(details.job.tenants ? factsOfTenants(details.job) : factsOf(details));
+  showFacts(details.job.tenants ? factsOfTenants(details) : factsOf(details));
   showTenantList(details.job);
   const runs = details.runs.map(run => asKnown(details.job, run));
-  showFailedTicks(details.job, runs);
+  showFailedTicks(details);
   showSkips(details);
   showOutputs(details.job, runs);
   showRuns(details, runs);
@@ -33,13 +33,17 @@ function closeJobDetails() {
 
 const inFull = time => `${relative(time)} (${moment(time)})`;
 
-const factsOfTenants = job => [
+const describeSkipped = skipped =>
+  Object.entries(skipped).map(([reason, count]) => `${counted(count, "tick")}: ${describeSkip(reason)}`).join(" · ");
+
+const factsOfTenants = ({ job, skipped }) => [
   ["Condition", ...tenantsCondition(job)],
   ["Problem", job.note, "bad"],
   ["Tenants", job.problem !== "Unreachable" && number.format(job.tenants.total)],
   ["Runs", activityOf(job.tenants)],
   ["Last run", job.tenants.lastStart && inFull(job.tenants.lastStart)],
   ["Next run", job.next && inFull(job.next)],
+  ["Skipped", describeSkipped(skipped)],
   ["Job set", job.set],
 ];
 
@@ -53,7 +57,7 @@ function factsOf({ job, runs, lastSuccess, skipped, pendingReruns }) {
     ["Next run", job.next && inFull(job.next)],
     ["Ticks to run again", pendingReruns.map(moment).join(" · ")],
     ["Last success", job.expression && (lastSuccess ? inFull(lastSuccess) : runs.some(run => run.result === "Succeeded") ? "only of a past tick" : "none yet")],
-    ["Skipped", Object.entries(skipped).map(([reason, count]) => `${counted(count, "tick")}: ${describeSkip(reason)}`).join(" · ")],
+    ["Skipped", describeSkipped(skipped)],
     ["Job set", job.set],
   ];
 }
@@ -80,12 +84,29 @@ function showTenantList(job) {
   byId("all-tenants").onclick = () => showList(`${job.name}:`, "all");
 }
 
-function showFailedTicks(job, runs) {
-  byId("job-failures").hidden = job.failedTicks.length === 0;
-  fill(byId("failure-rows"), job.failedTicks, tick => tick, ["", "actions"], (cells, tick) => {
-    putMoment(cells[0], tick);
-    putActions(cells[1], [runAgain(job, tick, "Run again", runs)], moment(tick));
+function stateOf(range, job) {
+  if (range.isRequested) return [job.isPaused ? "waits for the end of the pause" : "waits to run again", ""];
+  return range.isInDoubt ? ["in doubt: another run may have done the work", "warn"] : ["undone", "bad"];
+}
+
+function showFailedTicks(details) {
+  const { job, failedRanges } = details;
+  byId("job-failures").hidden = failedRanges.length === 0;
+  fill(byId("failure-rows"), failedRanges, range => range.first, ["", "wide", "number", "", "actions"], (cells, range) => {
+    putMoment(cells[0], range.first);
+    putMoment(cells[1], range.last);
+    put(cells[2], number.format(range.count));
+    putMarked(cells[3], stateOf(range, job));
+    const isSingle = range.count === 1 && !job.tenants;
+    const run = isSingle ? runAgain(details, range.first, "Run again") : onTicks(job, "run-again", "Run again", range);
+    putActions(cells[4], [!range.isRequested && run, onTicks(job, "dismiss", "Dismiss", range)], moment(range.first));
   });
+}
+
+function runSkipped(details, skip) {
+  if (skip.reason === "Paused") return onTicks(details.job, "run-paused", "Run", skip);
+  if (details.job.tenants) return null;
+  return skip.count === 1 ? runAgain(details, skip.last, "Run") : runPastTick(details, "Run a past tick", skip.first);
 }
 
 function showSkips(details) {
@@ -97,9 +118,7 @@ function showSkips(details) {
     putMoment(cells[1], skip.last);
     put(cells[2], number.format(skip.count));
     put(cells[3], skip === pausedTicks ? "the job is paused; you can run them after the pause" : describeSkip(skip.reason));
-    const isUndone = skip.count === 1 && !doubtAbout(details, skip.last);
-    const action = isUndone ? runAgain(job, skip.last, "Run") : runPastTick(details, "Run a past tick", skip.first);
-    putActions(cells[4], [skip !== pausedTicks && action], moment(skip.first));
+    putActions(cells[4], [skip !== pausedTicks && runSkipped(details, skip)], moment(skip.first));
   });
 }
 
@@ -126,7 +145,7 @@ function showRuns(details, runs) {
     put(cells[4], triggerOf(run));
     putMarked(cells[5], resultOf(run));
     const hasEnded = newestOfTick.get(run.tick) === run && ["Failed", "Interrupted", "Succeeded"].includes(run.result);
-    const action = doubtAbout(details, run.tick) ? runPastTick(details, "Repeat …", run.tick) : runAgain(details.job, run.tick, "Run again", runs);
+    const action = run.result === "Succeeded" ? runPastTick(details, "Repeat …", run.tick) : runAgain(details, run.tick, "Run again");
     putActions(cells[6], [hasEnded && action], moment(run.tick));
   });
 }

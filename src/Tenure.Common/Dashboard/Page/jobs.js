@@ -43,8 +43,8 @@ const asKnown = (job, run) => job.isRunAbandoned && run?.result === "Running" ? 
 const isOrphan = job => !job.isRegistered && job.isUnattended && (!isRunning(job) || job.isRunAbandoned);
 
 function jobCondition(job) {
-  if (job.problem) return [jobProblems[job.problem] ?? job.problem, "bad"];
-  if (job.failedTicks.length > 0) return [`${job.isPaused ? "paused, " : ""}${counted(job.failedTicks.length, "failed tick")}`, "bad"];
+  const problem = jobProblems[job.problem] ?? job.problem ?? (job.failedTickCount > 0 && counted(job.failedTickCount, "failed tick"));
+  if (problem) return [`${job.isPaused ? "paused, " : ""}${problem}`, "bad"];
   if (isRunning(job) && !job.isRunAbandoned) return job.isPaused ? ["paused, but running", "warn"] : ["running", ""];
   if (job.isPaused) return ["paused", "warn"];
   if (isOrphan(job)) return ["no replica runs it", "warn"];
@@ -110,7 +110,7 @@ function showJobs() {
 
   putActions(byId("bulk-actions"), [runFailedTicks()]);
   // The button keeps its place, so that nothing moves when a tick fails. Unread jobs may have failed ticks too.
-  byId("bulk-actions").classList.toggle("unused", state.jobs.failedTicks === 0 && !state.problems?.some(problem => problem.kind === "jobs_unread"));
+  byId("bulk-actions").classList.toggle("unused", !state.jobs.hasFailures && !state.problems?.some(problem => problem.kind === "jobs_unread"));
 
   const columns = ["name", "name wide", "wide", "number wide", "name wide", "wide", "wide", "", "actions wide"];
   const keyOf = ({ job, kind }) => [job.name, job.set, ["tenants", "more"].includes(kind) && kind].filter(Boolean).join("\n");

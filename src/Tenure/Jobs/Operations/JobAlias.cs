@@ -1,3 +1,4 @@
+using Tenure.Protocols.Groups;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
@@ -49,6 +50,18 @@ internal static class JobAlias
         using JobHandle job = await FollowAsync(owner, name, cancellationToken);
         bool isUnused = job.State is { } state && state.Name != name && (isTaken || state.Name == job.Name);
         return isUnused && await alias.TryWriteAsync(ScheduleState.PointerTo(name), cancellationToken);
+    }
+
+    /// <summary>Returns what else has this name, as far as the store shows; null if nothing has, or a job without tenants.</summary>
+    public static async Task<string?> FindOtherUseAsync(ILeaderElection owner, string name, CancellationToken cancellationToken)
+    {
+        using JobHandle found = await JobHandle.OpenAsync(owner, name, cancellationToken);
+        if (found.State is not null) return null;
+        if (await WholeJob.FindAsync(owner, name.TrimEnd(':'), cancellationToken) is not null) return "a job with tenants";
+        if (JobHandle.CandidateOf(found.Election) is { } set && await new JobCatalog(set).ExistsAsync(cancellationToken))
+            return "an application";
+        if (await found.Election.OpenRecord(GroupFormat.Key).ReadAsync(cancellationToken) is not null) return "a group";
+        return await found.GetLivingLeaderAsync(cancellationToken) is null ? null : "an election";
     }
 
     private static async Task JoinAsync(

@@ -30,10 +30,35 @@ internal static class WholeJob
     /// <summary>Returns null if the name is not that of a job with tenants.</summary>
     public static async Task<ScheduleState?> FindAsync(ILeaderElection owner, string job, CancellationToken cancellationToken)
     {
+        using JobHandle? whole = await TryFollowAsync(owner, job, cancellationToken);
+        return whole?.State;
+    }
+
+    /// <summary>Returns the elections of a job's tenants. The catalog has each under the name that the job had when it came.</summary>
+    /// <param name="owner">Any election at the job's service.</param>
+    /// <param name="whole">The job's record.</param>
+    /// <param name="registered">The elections of jobs that the catalog may not have yet.</param>
+    /// <param name="cancellationToken">Ends the requests.</param>
+    public static async Task<List<string>> ListTenantsAsync(
+        ILeaderElection owner, JobHandle whole, IEnumerable<string> registered, CancellationToken cancellationToken)
+    {
+        HashSet<string> names = [.. registered];
+        await whole.UseCatalogAsync(async catalog => names.UnionWith(await catalog.ReadNamesAsync(cancellationToken)));
+        List<string> tenants = [];
+        foreach (IGrouping<string, string> source in names.Order(StringComparer.Ordinal).GroupBy(name => TenantJobName.Split(name).Source))
+        {
+            using JobHandle? found = await TryFollowAsync(owner, source.Key, cancellationToken);
+            if (found?.Name == whole.Name) tenants.AddRange(source);
+        }
+
+        return tenants;
+    }
+
+    private static async Task<JobHandle?> TryFollowAsync(ILeaderElection owner, string job, CancellationToken cancellationToken)
+    {
         try
         {
-            using JobHandle? whole = job is "" ? null : await FollowAsync(owner, job, cancellationToken);
-            return whole?.State;
+            return job is "" ? null : await FollowAsync(owner, job, cancellationToken);
         }
         catch (Exception exception) when (exception is ArgumentException or LeaderElectionException { IsTransient: false, IsDamage: false })
         {

@@ -33,8 +33,11 @@ public sealed class JobSet
     /// <summary>The set's name.</summary>
     public string Name => _election.Name;
 
+    /// <summary>The elections of this host's jobs, which the catalog may not have yet.</summary>
+    internal IEnumerable<string> Registered => _hosted?.Dispatcher.GetJobs().Select(job => job.Election).OfType<string>() ?? [];
+
     /// <summary>Opens a job by its name. It sends nothing yet, so it does not check that the job exists.</summary>
-    /// <remarks>The name of a tenant job stands for all of its tenants, which you can pause and resume together.</remarks>
+    /// <remarks>The name of a tenant job stands for all of its tenants, which you can pause, resume and repair together.</remarks>
     public ScheduledJob GetJob(string name)
     {
         FencingToken.ThrowIfNotName(name, nameof(name));
@@ -58,8 +61,7 @@ public sealed class JobSet
     public async Task<IReadOnlyList<JobStatus>> ListJobsAsync(CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        IEnumerable<string> registered = _hosted?.Dispatcher.GetJobs().Select(job => job.Election).OfType<string>() ?? [];
-        return (await JobListing.OfSetAsync(_election, registered, cancellationToken)).ToStatuses(_election.Logger);
+        return (await JobListing.OfSetAsync(_election, Registered, cancellationToken)).ToStatuses(_election.Logger);
     }
 
     /// <summary>
