@@ -37,7 +37,7 @@ internal static class TenantTicks
 
     /// <summary>Returns a job's failed ticks with all neighbors joined, the oldest first.</summary>
     public static List<FailedRange> Summarize(ScheduleState state, ScheduleParser parse) =>
-        new RangeFolding(state.Schedule, parse).Summarize(state.FailedRanges ?? []);
+        new RangeFolding(state, parse).Summarize(state.FailedRanges ?? []);
 
     /// <summary>It is in doubt if a part is, and waits only if all of it does.</summary>
     public static FailedRange Join(FailedRange earlier, FailedRange later) => new(earlier.First)

@@ -21,7 +21,6 @@ internal static class AdoptedRecord
             RetryAt = null,
             IsRequested = false,
             Reruns = null,
-            BulkRequest = null,
             Commits = null,
             Backlog = null,
             Uncounted = null,

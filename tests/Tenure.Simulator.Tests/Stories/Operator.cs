@@ -67,7 +67,7 @@ internal sealed class Operator(Stage stage, RandomStream random)
         stage.Note("run the ticks of a pause");
         Array.ForEach(ticks, tick => tick.IsRequested = true);
         long count = 0;
-        stage.Operate(async job => count = await job.RunPausedTicksAsync(Utc(from), Utc(to)));
+        stage.Operate(async job => count = (await job.RunPausedTicksAsync(Utc(from), Utc(to))).Ticks);
 
         // The call says how many it has taken. If those are not all, the status shows which.
         DateTime[] listed = [.. Listed.Select(each => each.Key)];

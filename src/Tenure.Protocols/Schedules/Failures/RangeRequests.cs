@@ -38,10 +38,9 @@ internal static class RangeRequests
     public static RequestedTicks RequestPaused(ScheduleState state, TickSpan span, bool allowsRepeats, ScheduleParser parse)
     {
         RequestedTicks total = new(state, Requested: 0, InDoubt: 0, HasUnknown: false);
-        ScheduleText?[] schedules = [state.Schedule, state.Change is { } last ? new(last.FormerExpression, last.FormerTimeZone) : null];
         foreach (SkippedRange skip in (state.SkippedRanges ?? []).Where(IsPausedWithin))
         {
-            if (schedules.FirstOrDefault(schedule => HasMade(schedule, skip)) is not { } schedule)
+            if (state.KnownSchedules.FirstOrDefault(schedule => HasMade(schedule, skip)) is not { } schedule)
             {
                 total = total with { HasUnknown = true };
                 continue;
@@ -65,8 +64,7 @@ internal static class RangeRequests
 
         bool IsPausedWithin(SkippedRange skip) => skip.Reason == SkipReason.Paused && span.From <= skip.Last && skip.First <= span.To;
 
-        bool HasMade(ScheduleText? schedule, SkippedRange skip) => schedule is not null
-            && parse(schedule.Expression, schedule.TimeZone) is { } ticks
+        bool HasMade(ScheduleText schedule, SkippedRange skip) => parse(schedule.Expression, schedule.TimeZone) is { } ticks
             && SkippedRange.Of(ticks, skip.First - 1, skip.Last, skip.Reason) == skip;
     }
 

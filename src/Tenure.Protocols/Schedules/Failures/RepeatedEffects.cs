@@ -23,10 +23,8 @@ internal static class RepeatedEffects
             else if (run.IsManual || IsPlanned(run.Tick))
             {
                 // Planned ticks have a period each, and a requested one shares that of the planned tick before it.
-                TickSequence own = former?.Has(run.Tick) == true && !ticks.Has(run.Tick) ? former : ticks;
-                long? next = run.Tick == state.Change?.Expected?.Last ? null : own.NextAfter(run.Tick);
                 if (!IsPlanned(run.Tick)) Doubt(StartOf(run.Tick), run.Tick - 1, includesPlanned: true);
-                Doubt(run.Tick + 1, Math.Min(run.Ended ?? run.Started, (next ?? long.MaxValue) - 1), includesPlanned: false);
+                Doubt(run.Tick + 1, Math.Min(run.Ended ?? run.Started, (EndOf(run.Tick) ?? long.MaxValue) - 1), includesPlanned: false);
             }
         }
 
@@ -37,9 +35,17 @@ internal static class RepeatedEffects
 
         bool IsPlanned(long tick) => ticks.Has(tick) || former?.Has(tick) == true;
 
-        // Until the new schedule has had a tick, the one before can be the former schedule's.
-        long StartOf(long requested) =>
-            new[] { ticks.Previous(requested) ?? former?.Previous(requested), state.Change?.Expected?.Last }.Min() ?? 0;
+        // The record does not show when the schedule has changed, so a period near the change reaches to a tick of either schedule.
+        long StartOf(long requested)
+        {
+            long? start = ticks.Previous(requested);
+            bool hasCome = state.Runs.Any(run => run.Tick == start) || FailedTicks.Find(state, start ?? -1) is not null;
+            return new[] { start, hasCome ? null : former?.Previous(start ?? requested), state.Change?.Expected?.Last }.Min() ?? 0;
+        }
+
+        long? EndOf(long tick) => tick == state.Change?.Expected?.Last ? null
+            : former?.Has(tick) == true && !ticks.Has(tick) ? ticks.NextAfter((former.NextAfter(tick) ?? tick) - 1)
+            : ticks.NextAfter(tick);
     }
 
     /// <summary>Whether a run of this tick, which need not be listed, could repeat an effect that the database does not refuse.</summary>
