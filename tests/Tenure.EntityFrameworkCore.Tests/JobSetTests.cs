@@ -50,8 +50,10 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
         Tick monday = (await RunAsync(JobOf(host))).Tick;
         Tick tuesday = (await RunAsync(JobOf(host))).Tick;
 
+        // Both were requested, so the second may have been the repair of the first.
+        await Should.ThrowAsync<LeaderElectionException>(JobOf(host).RunAgainAsync(monday));
         foreach (Tick tick in (Tick[])[monday, monday, tuesday])
-            (await RunAsync(JobOf(host), tick)).Result.ShouldBe(RunResult.Succeeded);
+            (await RunAsync(JobOf(host).AllowRepeats(), tick)).Result.ShouldBe(RunResult.Succeeded);
 
         (await sqlite.ReadAsync()).ShouldBe(["seed", tuesday.Id, monday.Id]);
     }

@@ -172,10 +172,13 @@ public sealed partial class JobSchedulerTests
     [InlineData(300, "nothing", false)]
     [InlineData(300, "a further failure", true)]
     [InlineData(300, "a gap", true)]
+    [InlineData(300, "a rerun", true)]
     public void A_write_of_the_previous_release_drops_no_tick(int hours, string trouble, bool isInDoubt)
     {
         FailHours(1, hours);
         if (trouble == "a gap") _record = FailedTicks.Dismiss(_record!, new(7 * Hour, 7 * Hour), _plan.TicksOf);
+        if (trouble == "a rerun")
+            _record = _record!.WithLast(_record.Last! with { Tick = 7 * Hour, IsRerun = true, Status = RunStatus.Succeeded });
         JsonObject stored = JsonNode.Parse(ScheduleFormat.Write(_record!).AsSpan("schedule 1\n".Length))!.AsObject();
         stored.Remove("failedRanges");
         JsonArray singles = stored["failedTicks"]!.AsArray();

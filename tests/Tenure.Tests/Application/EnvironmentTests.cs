@@ -303,13 +303,13 @@ public sealed class EnvironmentTests : IAsyncLifetime
 
     private static async Task RunProgramAsync(IHost app, params string[] args)
     {
-        if (args is ["adopt-copy", var original])
+        if (args is ["adopt-copy", var original, ..])
         {
             await app.AdoptCopyAsync(original);
             return;
         }
 
-        if (args is ["correct-environment", var wrong])
+        if (args is ["correct-environment", var wrong, ..])
         {
             await app.CorrectEnvironmentAsync(wrong);
             return;

@@ -25,6 +25,7 @@ public sealed class ScheduleTests
 
     [Theory]
     [InlineData("15,30 *", 30)]
+    [InlineData("31 1/1", 31)]
     [InlineData("29 *", 29)]
     [InlineData("30W *", 30)]
     [InlineData("1,31 *", 31)]

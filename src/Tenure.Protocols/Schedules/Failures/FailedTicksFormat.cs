@@ -48,7 +48,9 @@ internal static class FailedTicksFormat
 
     private static FailedRange Rebuild(ScheduleState state, long first, long last, bool isWhole, ScheduleParser? parse)
     {
-        // That version may have changed the schedule since, and a full list may have dropped its oldest ticks.
+        // That version may have run one of them or changed the schedule since, and a full list may have dropped its oldest ticks.
+        if (state.Runs.Any(run => run is { IsRerun: true, Status: not RunStatus.Failed } && first <= run.Tick && run.Tick <= last))
+            isWhole = false;
         TickSequence? ticks = TicksWithBothEnds(state.Expression, state.TimeZone);
         if (state.Change is { } change && TicksWithBothEnds(change.FormerExpression, change.FormerTimeZone) is not null) isWhole = false;
         if (state.SingleFailedTicks is { Count: RangeFolding.MaxSingles } full && full.Min() > (ticks?.NextAfter(last) ?? last))

@@ -22,7 +22,7 @@ internal static partial class LateDays
 
         // Whoever lists all months, or only February for its 29th, has thought of it.
         int[] months = [.. Enumerable.Range(1, 12).Where(month => Has("1", monthField, day: 1, month))];
-        if ((months.Length == 12 && !monthField.StartsWith('*')) || (months, late) is ([2], [29])) return null;
+        if ((months.Length == 12 && !monthField.ContainsAny('*', '/')) || (months, late) is ([2], [29])) return null;
         return late[^1] > months.Min(month => DateTime.DaysInMonth(Year, month)) ? late[^1] : null;
     }
 

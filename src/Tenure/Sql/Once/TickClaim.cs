@@ -30,7 +30,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     private long _id;
     private FoundPosition _found;
 
-    /// <summary>The job's rows, if the claim has read them before its transaction.</summary>
+    /// <summary>The job's rows, if a rerun has read them before its transaction.</summary>
     private Dictionary<string, long>? _history;
 
     private bool _needsHistory;
@@ -167,8 +167,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
 
         // A locking read of all rows would also lock the gaps beside them, and delay the first ticks of other jobs until the commit.
         // ReadUncommitted locks no gaps, and the drivers leave it on the session, whose read could see half of another claim.
-        bool needsRows = tick.IsRerun || FollowsGap(stored);
-        bool readsHistoryFirst = needsRows && !_positions.HasJoined && row.Table.Positions.ReadAllAfterLock is not null
+        bool readsHistoryFirst = tick.IsRerun && !_positions.HasJoined && row.Table.Positions.ReadAllAfterLock is not null
             && transaction.IsolationLevel != IsolationLevel.ReadUncommitted;
         _needsHistory = readsHistoryFirst && !stored.IsCurrent(_history);
         if (_needsHistory) return Outcome.Conflict;
@@ -177,7 +176,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         // A position that an operator has deleted says nothing about the job's effects.
         _found = new FoundPosition(TransactionId.DatabaseOf(_id), stored.WasDeleted ? long.MaxValue : stored.Last);
         attempt?.OnPosition(_found);
-        Dictionary<string, long>? rows = needsRows ? _history ?? await _positions.ReadAllAsync(transaction, cancellationToken) : null;
+        Dictionary<string, long>? rows = tick.IsRerun ? _history ?? await _positions.ReadAllAsync(transaction, cancellationToken) : null;
         TickEffect effect = await FindEffectAsync(transaction, stored, rows, cancellationToken);
         bool isOvertaken = !tick.IsRerun && tick.IsCoveredBy(stored.Last);
         if (effect != TickEffect.Missing || isOvertaken) return Skip(effect, stored);
@@ -187,7 +186,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         // The rows are locked by now. A caller who catches a cancellation must not commit half of a claim.
         bool isStored = tick.IsCoveredBy(stored.Last)
             ? await TryStoreRerunAsync(transaction, stored, new(rows!), CancellationToken.None)
-            : await TryAdvanceAsync(transaction, stored, FollowsGap(stored) ? new(rows!) : null, CancellationToken.None);
+            : await TryAdvanceAsync(transaction, stored, CancellationToken.None);
         if (!isStored) return Outcome.Conflict;
         _ofRun?.TryAdd(_id);
         CheckedTransaction.Find(row.Connection, transaction)?.Claim = this;
@@ -240,9 +239,6 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         return effect == TickEffect.Unknown && (isConfirmedMissing || new CommitGaps(rows).Contains(_time)) ? TickEffect.Missing : effect;
     }
 
-    /// <summary>Whether this tick advances the position past one that may still be run.</summary>
-    private bool FollowsGap(Stored stored) => tick.UndoneBefore > stored.Last && !stored.WasDeleted;
-
     /// <summary>
     /// Whether only the commit history can show that the tick is done. A run would otherwise succeed without an effect. A caller
     /// that creates its own ticks may rely on the position to drop an older one, unless a wrong clock has moved that position.
@@ -253,7 +249,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         return tick.IsRerun || (stored.Last != _time && (attempt is not null || isPositionAhead));
     }
 
-    private Task<bool> TryAdvanceAsync(DbTransaction transaction, Stored stored, CommitGaps? gaps, CancellationToken cancellationToken)
+    private Task<bool> TryAdvanceAsync(DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
     {
         // A caller who commits the transaction also decides when the effect is whole.
         long id = row.OwnsTransaction ? -_id : _id;
@@ -261,7 +257,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         TickCommit? position = stored.WasDeleted ? null : stored.Position;
         TickCommit[] entries = CommitHistory.Advance(_time, position, stored.Commits.Recorded);
         Replacement[] replaced = [new(PositionTables.TickKind, stored.Last, _time), new(PositionTables.TransactionKind, stored.LastId, id)];
-        List<(string, long)> rows = [.. stored.Commits.Append(entries, _time), .. gaps?.Add(stored.Last, _time) ?? []];
+        List<(string, long)> rows = stored.Commits.Append(entries, _time);
+        if (tick.UndoneBefore > stored.Last && !stored.WasDeleted) rows.AddRange(CommitGaps.Add(stored.Last, _time));
         return TryStoreAsync(transaction, replaced, rows, cancellationToken);
     }
 
