@@ -101,7 +101,8 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
     private async Task ChangeFailedTicksAsync(HttpContext http)
     {
         ActionRequest request = await ReadActionAsync(http);
-        long confirmed = request.FailedUntil ?? throw ActionRequest.Missing("failedUntil");
+        long confirmed = request.FailedUntil
+            ?? throw RefusalException.BadRequest("The request needs 'failedUntil', from the response to its count.");
         string verb = $"{http.Request.RouteValues["verb"]}";
         string action = request.Describe(verb == "run-again" ? "run-failed-ticks" : verb);
         string subject = OneLine.Of(request.Name ?? request.Set ?? "the application");

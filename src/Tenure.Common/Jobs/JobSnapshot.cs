@@ -97,10 +97,12 @@ internal sealed record JobSnapshot(string Id, ScheduleState? State, JobVerdict V
         // No later tick makes up for these.
         if (!Verdict.IsFailing && Plan is { IsAtomic: true } && state.FailedRanges is [var oldest, ..] undone)
         {
-            string advice = undone.All(range => range.IsWaiting) ? "and wait to run again"
-                : undone.All(range => range.IsInDoubt) ? "but other runs may have done their work, so check that and dismiss them"
-                : "so run them again or dismiss them";
-            yield return new(JobProblem.Failing, $"{FailedTickCount} ticks since {RunText.Instant(oldest.First)} are undone, {advice}");
+            string advice = undone.All(range => range.IsWaiting) ? "and waiting to run again"
+                : undone.All(range => range.IsInDoubt) ? "but other runs may have done the work, so check the data before you dismiss"
+                : "so run the list again or dismiss it";
+            string since = RunText.Instant(oldest.First);
+            string ticks = FailedTickCount == 1 ? $"the tick {since} is" : $"{FailedTickCount} ticks since {since} are";
+            yield return new(JobProblem.Failing, $"{ticks} undone, {advice}");
         }
 
         if (state.Lost is { } lost)

@@ -12,8 +12,9 @@ internal static class RunText
     /// <summary>The error of a run that an operator has cancelled.</summary>
     public const string Cancellation = "a cancellation by an operator";
 
-    public const string InDoubt = "another run may have done that work, so check the data, and then dismiss it, or allow a repeat "
-        + "(AllowRepeats, or --allow-repeats)";
+    public const string Consent = "allow a repeat (AllowRepeats in code, --allow-repeats, or allowRepeats in the API)";
+
+    public const string InDoubt = $"another run may have done that work, so check the data, and then dismiss it, or {Consent}";
 
     public static string Instant(long instant) => Instant(DateTimeOffset.FromUnixTimeMilliseconds(instant));
 

@@ -5,14 +5,15 @@ namespace Tenure.Jobs;
 /// <summary>Shows the failed and skipped ticks of all tenants as if they were those of one job. The result is never stored.</summary>
 internal static class TenantTicks
 {
-    /// <summary>Ranges that overlap become one, which counts the ticks of all their tenants.</summary>
+    /// <summary>Ranges that overlap become one, which counts the ticks of all their tenants. Those in doubt stay apart.</summary>
     public static ScheduleState Gather(ScheduleState whole, IEnumerable<JobSnapshot> tenants, ScheduleParser parse)
     {
         ScheduleState[] states = [.. tenants.Select(tenant => tenant.State).OfType<ScheduleState>()];
         List<FailedRange> failed = [];
         foreach (FailedRange range in states.SelectMany(state => Summarize(state, parse)).OrderBy(range => range.First))
         {
-            if (failed is [.., var earlier] && range.First <= earlier.Last) failed[^1] = Join(earlier, range);
+            int alike = failed.FindLastIndex(earlier => earlier.IsInDoubt == range.IsInDoubt);
+            if (alike >= 0 && range.First <= failed[alike].Last) failed[alike] = Join(failed[alike], range);
             else failed.Add(range);
         }
 

@@ -170,6 +170,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (state.Last!.IsCancelled) ended = ended with { IsCancelled = true };
         if (ended.Status == RunStatus.Succeeded && !state.IsBackfill(ended))
             state = state with { SucceededAt = ended.Ended };
+        if (plan.IsAtomic) state = RangeRequests.WithoutServedPause(plan, state, ended);
         if (ended.Positions is [var first, ..]) state = OwedTicks.ListBeforeCreation(plan, state, first.Tick);
         state = LostEffects.AfterRun(state, ended, plan.TicksOf(state)).WithLast(ended with { Positions = null });
         if (RetryAt(state, ended) is not { } retryAt) return FailedTicks.Settle(plan, state, ended);
@@ -294,7 +295,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep.Write Start(ScheduleState state, RunState run)
     {
         Invariant.Holds(run.Attempt > 1 || run.Tick > state.Cursor);
-        ScheduleState? skipped = EarlyTicks.TrySkip(state, run) ?? OwedTicks.TrySkipRepetition(plan, state, run);
+        ScheduleState? skipped = EarlyTicks.TrySkip(state, run) ?? OwedTicks.TrySkipRepetition(plan, state, run)
+            ?? RepeatedEffects.TryHoldBack(plan, state, run);
         if (skipped is not null) return Write(skipped, run.Started);
         state = EarlyTicks.Prune(state, run.Started);
         state = state with { Cursor = Math.Max(state.Cursor, run.Tick), RetryAt = null, IsRequested = false };

@@ -179,7 +179,7 @@ internal sealed class PeriodShift
     {
         if (_period is not (> TimeSpan.MillisecondsPerMinute and long period) || expected.Last is not { } last) return null;
         bool isSame = Math.Abs(expected.Next - last - period) <= period / Tolerance;
-        return isSame && Periods.UnitOf(period) is null ? period : null;
+        return isSame && !Periods.IsUnit(period) ? period : null;
     }
 
     /// <summary>A tick that has never come is before all periods.</summary>

@@ -22,16 +22,22 @@ internal static class Periods
 
     private static readonly int FirstDay = new DateOnly(1970, 1, 1).DayNumber;
 
-    /// <summary>Returns null unless the interval is one unit. Daylight saving time changes the length of a day by an hour.</summary>
-    public static PeriodUnit? UnitOf(long interval) => ((interval + Hour) / Day) switch
+    /// <summary>Whether an interval is one unit. Daylight saving time changes the length of a day by an hour.</summary>
+    public static bool IsUnit(long interval) =>
+        interval == Hour || Math.Abs(interval - Day) <= Hour || Math.Abs(interval - (7 * Day)) <= Hour
+        || ((interval + Hour) / Day) is (>= 28 and <= 31) or 365 or 366;
+
+    /// <summary>The largest unit in which the schedule has only this tick; null if its hour has others.</summary>
+    public static PeriodUnit? UnitOf(long tick, TickSequence ticks, Func<long, long> toLocal)
     {
-        _ when interval == Hour => PeriodUnit.Hour,
-        _ when Math.Abs(interval - Day) <= Hour => PeriodUnit.Day,
-        _ when Math.Abs(interval - (7 * Day)) <= Hour => PeriodUnit.Week,
-        >= 28 and <= 31 => PeriodUnit.Month,
-        365 or 366 => PeriodUnit.Year,
-        _ => null,
-    };
+        long?[] neighbors = [ticks.Previous(tick - 1), ticks.NextAfter(tick)];
+        return Enum.GetValues<PeriodUnit>()
+            .Where(unit => !neighbors.Any(other => other is { } instant && AreSame(unit, tick, instant, toLocal)))
+            .Max(unit => (PeriodUnit?)unit);
+    }
+
+    public static bool AreSame(PeriodUnit? unit, long one, long other, Func<long, long> toLocal) =>
+        unit is { } known && NumberOf(known, one, toLocal(one)) == NumberOf(known, other, toLocal(other));
 
     /// <summary>Later periods have higher numbers.</summary>
     /// <param name="unit">The kind of period.</param>

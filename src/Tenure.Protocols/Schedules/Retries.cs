@@ -27,8 +27,10 @@ internal static class Retries
         RunState last = state.Last!;
         bool isLate = last.EndedBy is { } ended && IsLate(plan, Math.Max(state.RetryAt!.Value, ended), now);
 
-        // After an outage or a long run, the retry and the tick that is due would both serve the present period.
-        bool isOvertaken = plan.IgnoresTick && IsLate(plan, last.Tick, now) && plan.RunnableTicksOf(state).NextAfter(state.Cursor) <= now;
+        // A tick that is due replaces a retry from before a long gap. Without their ticks, both would even serve the same period.
+        bool isOld = plan.Missed != MissedPolicy.All && Math.Max(state.RetryAt!.Value, last.EndedBy ?? 0) <= now - OwedTicks.CatchUpTime;
+        bool isOvertaken = (isOld || (plan.IgnoresTick && IsLate(plan, last.Tick, now)))
+            && plan.RunnableTicksOf(state).NextAfter(state.Cursor) <= now;
         return (isLate && plan.Missed == MissedPolicy.None) || isOvertaken
             || state.IsSwitchedOff(last) || IsSuperseded(plan, state, last, now);
     }

@@ -19,7 +19,8 @@ internal static class ScheduleChange
 
     public static ScheduleState Apply(SchedulePlan plan, ScheduleState state, long now)
     {
-        if (HasWaitedFor(plan, state)) return state with { Expression = plan.Expression, TimeZone = plan.TimeZone };
+        if (StartOfWait(plan, state, now) is { } cursor)
+            return state with { Expression = plan.Expression, TimeZone = plan.TimeZone, Cursor = cursor };
         TickSequence former = plan.TicksOf(state);
         TickSequence own = new(plan.NextAfter);
         (long wantedSince, long since) = StartOf(plan, state, now);
@@ -100,12 +101,19 @@ internal static class ScheduleChange
             : state;
 
     /// <summary>
-    /// Whether the job has had no schedule yet, or this one with a name for its zone that this machine lacks. The ticks since its cursor
-    /// are then missed ones.
+    /// A job waits if it has had no schedule, or this machine cannot evaluate that. The new schedule's ticks of the wait are then missed
+    /// ones. Returns from when they count, or null if the job has not waited.
     /// </summary>
-    private static bool HasWaitedFor(SchedulePlan plan, ScheduleState state) => state.Expression == NoSchedule
-        || (state.Expression == plan.Expression && plan.Parse?.Invoke(state.Expression, state.TimeZone) is null
-            && plan.NextAfter(state.Cursor) == state.Next);
+    private static long? StartOfWait(SchedulePlan plan, ScheduleState state, long now)
+    {
+        if (state.Expression == NoSchedule) return state.Cursor;
+        if (plan.TicksOf(state.Expression, state.TimeZone) is not null || state.Next is not { } awaited) return null;
+        if (state.Expression == plan.Expression && plan.NextAfter(state.Cursor) == awaited) return state.Cursor;
+
+        // A tick that is closer to the last one than to the awaited one would repeat that period.
+        long since = state.Cursor + ((awaited - state.Cursor) / 2);
+        return awaited <= now && plan.NextAfter(since) <= now ? since : null;
+    }
 
     private static bool Has(SchedulePlan plan, string expression, string timeZone) =>
         expression == plan.Expression && timeZone == plan.TimeZone;

@@ -193,7 +193,7 @@ public sealed partial class ScheduledJob
             if (!_allowsRepeats && EarlyTicks.AreTooMany(state, committed: [], now))
                 throw new ConsentNeededException(
                     $"Job '{Name}' has run too many ticks early to skip them, so wait, "
-                    + "or allow repeats (AllowRepeats, or --allow-repeats)");
+                    + $"or {RunText.Consent}");
             return EarlyTicks.Reset(state, _allowsRepeats ? [] : EarlyTicks.Find(state, committed: [], now), now, Timetable.TicksOf);
         }
     }
@@ -365,8 +365,8 @@ public sealed partial class ScheduledJob
     private LeaderElectionException NeedsTenant() => Refusal($"has tenants, and this action needs one of them, as in '{Name}:TENANT'");
 
     private ConsentNeededException PeriodServed() => new(
-        $"Job '{Name}' already has a run in the present period, and another one has an effect of its own, so run a failed tick again "
-        + "instead, or allow a repeat (--allow-repeats)");
+        $"Job '{Name}' has had its tick of the present period, and a requested run has a time and an effect of its own, so run that "
+        + $"tick again if it has failed, or {RunText.Consent}");
 
     private LeaderElectionException FixedName() =>
         Refusal("cannot be renamed, because its fence outside SQL would refuse it under another name");

@@ -52,6 +52,7 @@ internal sealed class EnvironmentChange(HostedElection own, EnvironmentCheck env
         }
 
         await MarkAsync(environment.Mark);
+        own.Logger.EnvironmentChanged(own.Name, OneLine.Of(from), environment.Mark is "" ? "no environment" : environment.Mark);
     }
 
     private static async Task ForEachAsync<T>(IEnumerable<T> items, Func<T, Task> request)

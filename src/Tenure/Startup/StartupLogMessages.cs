@@ -32,4 +32,7 @@ internal static partial class StartupLogMessages
 
     [LoggerMessage(611, LogLevel.Warning, "Election '{Election}': {Problem}")]
     public static partial void EnvironmentsShared(this ILogger logger, string election, string problem);
+
+    [LoggerMessage(612, LogLevel.Information, "Election '{Election}': the records of {Former} now belong to {Environment}")]
+    public static partial void EnvironmentChanged(this ILogger logger, string election, string former, string environment);
 }

@@ -111,7 +111,7 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
         _clock.SetUtcNow(At(day: 3, hour: 12));
         await WaitForSuccessAsync(replica, "bill", At(day: 3, hour: 2));
 
-        await WaitForHealthAsync(replica, HealthStatus.Degraded, "1 ticks since 2026-03-02T02:00:00Z are undone");
+        await WaitForHealthAsync(replica, HealthStatus.Degraded, "the tick 2026-03-02T02:00:00Z is undone");
         await replica.Job("bill").DismissFailuresAsync();
         await WaitForHealthAsync(replica, HealthStatus.Healthy);
     }
@@ -132,7 +132,7 @@ public abstract class JobDefaultsTests<TServer>(TServer server) : IClassFixture<
         await replica.Job("bill").RunNowAsync();
         await WaitForSuccessAsync(replica, "bill", At(day: 2, hour: 9));
 
-        await WaitForHealthAsync(replica, HealthStatus.Degraded, "other runs may have done their work");
+        await WaitForHealthAsync(replica, HealthStatus.Degraded, "other runs may have done the work");
         await Should.ThrowAsync<LeaderElectionException>(replica.Job("bill").RunAgainAsync(At(day: 2, hour: 2)));
         (await Should.ThrowAsync<LeaderElectionException>(replica.Job("bill").RunFailedTicksAsync())).Message.ShouldContain("AllowRepeats");
         (await database.ReadAsync()).ShouldBe(["2"]);

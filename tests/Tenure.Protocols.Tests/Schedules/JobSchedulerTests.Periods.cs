@@ -18,6 +18,75 @@ public sealed partial class JobSchedulerTests
         FailedHours.ShouldBe([1, 2]);
     }
 
+    [Theory]
+    [InlineData(23, true)]
+    [InlineData(2, false)]
+    public void A_late_run_of_a_job_without_its_tick_replaces_the_tick_of_the_day_in_which_it_starts(int hour, bool isReplaced)
+    {
+        long first = hour * Hour;
+        Create(WithoutTick with { NextAfter = after => after < first ? first : first + ((((after - first) / Day) + 1) * Day) });
+
+        foreach (long now in new[] { first + (9 * Hour), first + Day, first + (2 * Day) }) Work(Leader(), now);
+
+        _started.Select(run => run.Tick / Day).ShouldBe(isReplaced ? [0, 2] : [0, 1, 2]);
+        _record!.FailedRanges.ShouldBe(isReplaced ? [new(first + Day) { IsInDoubt = true }] : null);
+    }
+
+    [Fact]
+    public void A_retry_from_before_a_month_off_is_listed_and_only_the_latest_tick_runs()
+    {
+        FailTwice();
+        _plan = _plan with { Missed = MissedPolicy.Recent, IsAtomic = true, OwesTicks = true };
+
+        Work(Leader(), (31 * Day) + Hour);
+
+        _started[2..].ShouldBe([(31 * Day, 1)]);
+        FailedTicks.CountIn(_record).ShouldBe(30);
+    }
+
+    [Fact]
+    public void A_paused_tick_that_a_requested_run_has_served_is_not_made_up_for_later()
+    {
+        JobScheduler leader = Create(CatchingUp);
+        _record = _record!.Pause(30 * Minute).Request();
+        Work(leader, 150 * Minute);
+        _record = _record.Resume(160 * Minute);
+        foreach (long hour in Hours(3, 25)) Work(leader, hour * Hour);
+
+        _record = RangeRequests.RequestPaused(_record, TickSpan.All, allowsRepeats: false, _plan.TicksOf).State;
+
+        FailedHours.ShouldBe([1]);
+    }
+
+    [Fact]
+    public void A_job_that_has_waited_for_its_time_zone_lists_the_ticks_of_any_schedule_that_ends_the_wait()
+    {
+        Work(Create(Atomic(Day)), Day);
+
+        _plan = Atomic(Day) with { Expression = "moved", NextAfter = after => ((((after - Hour) / Day) + 1) * Day) + Hour, Parse = null };
+        Work(Leader(), (8 * Day) + (12 * Hour));
+
+        _started.Select(run => run.Tick / Day).ShouldBe([1, 8]);
+        Failed.Select(tick => tick / Day).ShouldBe([2, 3, 4, 5, 6, 7]);
+    }
+
+    [Fact]
+    public void An_irregular_schedule_that_moves_to_a_later_hour_puts_the_days_second_tick_in_doubt()
+    {
+        SchedulePlan At(int hour) => Atomic(Day) with { Expression = $"{hour}", NextAfter = Ticks(hour).NextAfter, Parse = Parse };
+        static TickSequence Parse(string hour, string zone) => Ticks(int.Parse(hour));
+        static TickSequence Ticks(int hour) => new(after =>
+            Enumerable.Range(0, 100).Where(day => day % 7 is 0 or 4).Select(day => (day * Day) + (hour * Hour)).First(tick => tick > after));
+        Work(Create(At(9)), 9 * Hour);
+        _plan = At(17);
+        Work(Leader(), 10 * Hour);
+
+        Work(Leader(), 8 * Day);
+
+        RepeatedEffects.IsPossible(_record!, 17 * Hour, _plan.TicksOf).ShouldBeTrue();
+        RepeatedEffects.IsPossible(_record!, (4 * Day) + (17 * Hour), _plan.TicksOf).ShouldBeFalse();
+    }
+
     [Fact]
     public void A_rerun_of_a_job_without_its_tick_replaces_the_tick_that_waits_behind_it()
     {

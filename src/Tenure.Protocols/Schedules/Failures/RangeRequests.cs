@@ -68,6 +68,17 @@ internal static class RangeRequests
             && SkippedRange.Of(ticks, skip.First - 1, skip.Last, skip.Reason) == skip;
     }
 
+    /// <summary>A requested run that succeeds in a pause has made up for the last skipped tick. Its run soon leaves the record.</summary>
+    public static ScheduleState WithoutServedPause(SchedulePlan plan, ScheduleState state, RunState ended)
+    {
+        if (ended is not { IsManual: true, Status: RunStatus.Succeeded }) return state;
+        TickSequence ticks = plan.TicksOf(state);
+        long? served = ticks.Previous(ended.Tick);
+        return state.SkippedRanges?.FirstOrDefault(skip => skip.Reason == SkipReason.Paused && skip.Last == served) is { } paused
+            ? KeepRest(state, paused, paused with { First = paused.Last }, ticks)
+            : state;
+    }
+
     /// <summary>An operator who has just resumed the job must not depend on a leader having counted the pause.</summary>
     public static ScheduleState PassPauses(ScheduleState state, long now, ScheduleParser parse)
     {

@@ -72,13 +72,29 @@ internal static class RepeatedEffects
             && FailedTicks.Find(Mark(SchedulePlan.Of(state, parse), FailedTicks.Add(state, [tick], parse)), tick) is { IsInDoubt: true };
     }
 
-    /// <summary>Whether a request for a run would become a tick of its own, in a period that has had its run or is getting it.</summary>
+    /// <summary>Whether a request for a run would become a tick of its own, in a period whose tick has run, runs or is listed.</summary>
     public static bool IsPeriodServed(ScheduleState state, long now, ScheduleParser parse)
     {
         if (state is not { IsAtomic: true, RetryAt: null, IsRequested: false }) return false;
         if (SchedulePlan.Of(state, parse).TicksOf(state).Previous(now) is not { } tick || tick > state.Cursor) return false;
         return state.SucceededAt >= tick || FailedTicks.Open(state).Any(open => open >= tick)
-            || FailedTicks.Find(state, tick) is { IsWaiting: true } || Successes(state).Any(run => run.Tick >= tick);
+            || FailedTicks.Find(state, tick) is not null || Successes(state).Any(run => run.Tick >= tick);
+    }
+
+    /// <summary>
+    /// A job without its tick knows only the clock. So a late run, such as that of an evening's tick on the next morning, has served the
+    /// day in which it started. Returns the state in which that day's own tick is in doubt, or null if the tick may start.
+    /// </summary>
+    public static ScheduleState? TryHoldBack(SchedulePlan plan, ScheduleState state, RunState next)
+    {
+        if (plan is not { IgnoresTick: true, OwesTicks: true } || next is not { Attempt: 1, IsManual: false }) return null;
+        if (Successes(state).FirstOrDefault(run => run.IsRerun || !run.IsManual) is not { } last) return null;
+        PeriodUnit? unit = Periods.UnitOf(next.Tick, new(plan.NextAfter), Local);
+        if (!Periods.AreSame(unit, last.Started, next.Tick, Local) || Periods.AreSame(unit, last.Tick, next.Tick, Local)) return null;
+        state = FailedTicks.Add(state with { Cursor = next.Tick }, [next.Tick], plan.TicksOf);
+        return FailedTicks.Change(state, new(next.Tick, next.Tick), plan.TicksOf, range => range with { IsInDoubt = true });
+
+        long Local(long instant) => plan.ToLocal(state.TimeZone, instant);
     }
 
     /// <summary>Precedes the request of one rerun. Only a listed tick can be put in doubt while it waits, or keep the consent.</summary>
@@ -94,20 +110,23 @@ internal static class RepeatedEffects
     /// </summary>
     private static ScheduleState MarkSecondTicks(SchedulePlan plan, ScheduleState state, TickSequence[] schedules)
     {
-        long? interval = schedules.Min(ticks => ticks.NextAfter(state.Cursor) is { } next ? ticks.NextAfter(next) - next : null);
-        if (Periods.UnitOf(interval ?? 0) is not { } unit) return state;
         long? coming = schedules[0].NextAfter(state.Cursor) is var first && first != state.Change!.Repeats?.Later ? first : null;
         long[] served = [.. PossibleEffects(state).Where(run => run.IsRerun || !run.IsManual).Select(run => run.Tick), coming ?? 0];
-        IEnumerable<long> ends = state.FailedRanges!.SelectMany(range => new[] { range.First, range.Last }).Distinct();
-        foreach (long tick in ends.Where(end => schedules.Any(ticks => ticks.Has(end))))
+        long[] ends = [.. state.FailedRanges!.SelectMany(range => new[] { range.First, range.Last }).Distinct()];
+        foreach ((TickSequence own, TickSequence other) in new[] { (schedules[0], schedules[1]), (schedules[1], schedules[0]) })
         {
-            if (served.Any(other => other != tick && Math.Abs(other - tick) < 2 * interval && PeriodOf(other) == PeriodOf(tick)))
+            (long Tick, PeriodUnit? Unit)[] rivals =
+                [.. served.Where(tick => other.Has(tick) && !own.Has(tick)).Select(tick => (tick, Periods.UnitOf(tick, other, Local)))];
+            foreach (long tick in ends.Where(end => rivals.Any(rival => Shares(rival.Unit, rival.Tick, end))))
                 state = FailedTicks.Change(state, new(tick, tick), plan.TicksOf, range => range with { IsInDoubt = true });
+
+            bool Shares(PeriodUnit? unit, long rival, long tick) => Periods.AreSame(unit, rival, tick, Local)
+                && own.Has(tick) && Periods.AreSame(Periods.UnitOf(tick, own, Local), rival, tick, Local);
         }
 
         return state;
 
-        long PeriodOf(long tick) => Periods.NumberOf(unit, tick, plan.ToLocal(state.TimeZone, tick));
+        long Local(long instant) => plan.ToLocal(state.TimeZone, instant);
     }
 
     /// <summary>An interrupted run may have committed. Another attempt would show that, so only a tick's last one counts.</summary>

@@ -25,6 +25,8 @@ internal enum Duty
 /// <summary>A unit of the calendar, which must have one effect of an atomic job. A new schedule can give it two ticks.</summary>
 internal sealed class Period
 {
+    public DateTime Start { get; init; }
+
     public List<KnownTick> Ticks { get; } = [];
 
     /// <summary>The tick whose run has first served it.</summary>

@@ -137,8 +137,9 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
         return this;
     }
 
-    private Period PeriodOf(DateTime tick) =>
-        _periods.TryGetValue(Rhythm.StartOf(tick), out Period? period) ? period : _periods[Rhythm.StartOf(tick)] = new();
+    private Period PeriodOf(DateTime tick) => _periods.TryGetValue(Rhythm.StartOf(tick), out Period? period)
+        ? period
+        : _periods[Rhythm.StartOf(tick)] = new() { Start = Rhythm.StartOf(tick) };
 
     private KnownTick Add(KnownTick tick)
     {

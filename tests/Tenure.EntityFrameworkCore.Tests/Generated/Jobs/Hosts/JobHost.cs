@@ -63,7 +63,7 @@ internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposab
         await Eventually.IsTrueAsync("the result is stored", async token =>
             (await Scheduled.GetStatusAsync(token))!.Runs.All(run => run.Result != RunResult.Running));
         _calendar.MoveToNextTick();
-        await (past is null ? Scheduled.RunNowAsync() : Scheduled.RunAgainAsync(past));
+        await (past is null ? Scheduled.RunNowAsync() : Scheduled.AllowRepeats().RunAgainAsync(past));
     }
 
     /// <summary>Waits until Tenure has reported the result of one more attempt.</summary>
