@@ -179,7 +179,7 @@ public sealed class JobTasksPageTests : IDisposable
 
         await app.Services.AdvanceJobsAsync(TimeSpan.FromHours(8), _clock.Advance);
 
-        _outside.Calls.ShouldBe(Enumerable.Repeat("charges/2027-01-29T01:00:00Z/7", 12));
+        _outside.Calls.ShouldBe(Enumerable.Repeat("charges/2027-01-29T01:00:00Z/7", 3));
     }
 
     private static void AddReminders(WebApplicationBuilder builder)

@@ -48,4 +48,30 @@ public sealed class OperatingJobsPageTests
         runs.Count(run => run.ErrorMessage == "no prices").ShouldBe(30);
         (await shop.ListJobsAsync()).ShouldHaveSingleItem().Name.ShouldBe("invoices");
     }
+
+    [Fact]
+    public async Task Of_a_month_of_failures_only_the_last_week_runs_again()
+    {
+        FakeTimeProvider clock = new(DateTimeOffset.UtcNow.AddDays(-30));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton<TimeProvider>(clock).UseInMemoryElections().AddTenure("shop")
+            .WithoutDatabase(election => election.UseInMemory())
+            .AddJob<IServiceProvider>(
+                "import",
+                $"0 {clock.GetUtcNow().AddHours(12).Hour} * * *",
+                (_, tick, _) => tick.IsRerun ? Task.CompletedTask : throw new IOException("no prices"),
+                job => job.Attempts = 1);
+        using IHost app = builder.Build();
+        await app.StartAsync();
+        await app.Services.AdvanceJobsAsync(TimeSpan.FromDays(30), clock.Advance);
+
+        ScheduledJob import = app.Services.GetRequiredService<JobSet>().GetJob("import");
+        await import.DismissFailuresAsync(from: null, to: DateTimeOffset.UtcNow.AddDays(-7));
+        await import.RunFailedTicksAsync();
+
+        await app.Services.AdvanceJobsAsync(TimeSpan.Zero, clock.Advance);
+        JobStatus status = (await import.GetStatusAsync())!;
+        (status.Runs.Count(run => run.Result == RunResult.Succeeded), status.FailedTickCount).ShouldBe((7, 0));
+        await app.StopAsync();
+    }
 }

@@ -27,23 +27,6 @@ public sealed class FailedJobTests : ExampleHost
         await Outside.GetsAsync("page 2");
     }
 
-    [Fact]
-    public async Task The_failed_ticks_of_the_last_week_are_run_again()
-    {
-        AddShopContext();
-        builder.Services.AddTenure<ShopContext>("shop")
-            .AddJob<Import>("import", "@daily", (job, tick, token) => job.RunAsync(tick, token), options => options.Attempts = 1);
-        WebApplication app = builder.Build();
-        await StartAsync(app);
-        await RunAsync("import", RunResult.Failed);
-
-        ScheduledJob import = app.Services.GetRequiredService<JobSet>().GetJob("import");
-        await import.DismissFailuresAsync(from: null, to: DateTimeOffset.UtcNow.AddDays(-7));
-        await import.RunFailedTicksAsync();
-
-        await Outside.GetsAsync("page 2");
-    }
-
     internal sealed class AlertFilter(Alerts alerts) : IRunFilter
     {
         public async Task InvokeAsync(RunFilterContext context, RunFilterDelegate next)

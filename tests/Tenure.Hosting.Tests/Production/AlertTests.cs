@@ -67,9 +67,11 @@ public sealed partial class AlertTests : IAsyncLifetime, IDisposable
 
         _failing = null;
         await RunAsync("report", RunResult.Succeeded);
-        await Alerts.ShouldBeAsync(_sound, await ReportsAsync(), Soon, "TenureTickIsUndone report");
+        await Alerts.ShouldBeAsync(
+            _sound, await ReportsAsync("shop job_failing"), Soon, "TenureHasAProblem shop job_failing", "TenureTickIsUndone report");
 
         await Job("report").DismissFailuresAsync();
+        await ReportsAsync();
         Dictionary<string, string> dismissed = await ScrapeAsync("no tick is undone", scrape =>
             scrape.All(sample => !sample.Key.StartsWith("tenure_job_failed_ticks", StringComparison.Ordinal) || sample.Value == "0"));
         await Alerts.ShouldBeAsync(_sound, dismissed, Soon);

@@ -30,17 +30,18 @@ internal sealed class ShopReplica(string name, ShopDatabase database, Type versi
 
     public Task<JsonNode> JobAsync(string job = ShopService.Invoices) => GetAsync($"job?name={job}");
 
-    public async Task ActAsync(string verb, DateTimeOffset? tick = null, string job = ShopService.Invoices)
+    public async Task ActAsync(
+        string verb, DateTimeOffset? tick = null, string job = ShopService.Invoices, bool allowRepeats = false)
     {
         using HttpResponseMessage response =
-            await Client.PostAsJsonAsync(Api($"jobs/{verb}"), new { name = job, tick });
+            await Client.PostAsJsonAsync(Api($"jobs/{verb}"), new { name = job, tick, allowRepeats });
         response.IsSuccessStatusCode.ShouldBeTrue(await response.Content.ReadAsStringAsync());
     }
 
     /// <summary>Returns when this replica has run a tick of another one.</summary>
-    public async Task RunAgainAsync(DateTimeOffset tick, string job = ShopService.Invoices)
+    public async Task RunAgainAsync(DateTimeOffset tick, string job = ShopService.Invoices, bool allowRepeats = false)
     {
-        await ActAsync("run-again", tick, job);
+        await ActAsync("run-again", tick, job, allowRepeats);
         await Eventually.IsTrueAsync(
             $"'{Name}' has run the tick again", async _ => (await JobAsync(job))["runs"]!.AsArray().Any(IsRerun));
 

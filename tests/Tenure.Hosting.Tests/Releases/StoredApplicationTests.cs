@@ -82,7 +82,7 @@ public sealed class StoredApplicationTests
         using IHost rival = Build("Production", services => services.AddTenure<Office>("rival").AddLeaderElection("relay"));
         (await RefusalAsync(rival)).ShouldContain("the name 'relay' belongs to the application 'office'");
         using IHost laptop = Build("Development", services => services.AddTenure<Office>("office").AddLeaderElection(Gateway));
-        (await RefusalAsync(laptop)).ShouldContain("a host in Production has used its database");
+        (await RefusalAsync(laptop)).ShouldContain("its records belong to Production");
 
         (await database.ReadRecordAsync(Gateway, "tenure-reserve")).ShouldBe("open");
 

@@ -137,7 +137,7 @@ public sealed class StoredServiceTests
 
         await database.LoseRemindersAsync();
         await replica.RunNowAsync(ShopService.Reminders);
-        await replica.RunAgainAsync(ticks[0], ShopService.Reminders);
+        await replica.RunAgainAsync(ticks[0], ShopService.Reminders, allowRepeats: true);
 
         (await job.GetStatusAsync())!.LostTicks.ShouldBe([ticks[1]]);
     }

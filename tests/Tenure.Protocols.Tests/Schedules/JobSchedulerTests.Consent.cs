@@ -31,15 +31,15 @@ public sealed partial class JobSchedulerTests
 
         RequestedTicks request = RangeRequests.RequestPaused(_record, TickSpan.All, allowsRepeats: false, _plan.TicksOf);
 
-        (request.Requested, request.InDoubt).ShouldBe((2, 1));
+        (request.Requested, request.InDoubt).ShouldBe((2, 0));
         Hours(1, 3).Where(hour => RepeatedEffects.IsPossible(_record, hour * Hour, _plan.TicksOf)).ShouldBe([2]);
     }
 
     [Theory]
     [InlineData(true, true, true)]
-    [InlineData(true, false, false)]
+    [InlineData(true, false, true)]
     [InlineData(false, true, false)]
-    public void Only_the_period_of_an_atomic_job_is_served_by_its_success(bool isAtomic, bool succeeds, bool isServed)
+    public void Only_the_period_of_an_atomic_job_is_served_by_its_tick(bool isAtomic, bool succeeds, bool isServed)
     {
         JobScheduler leader = Create(CatchingUp with { IsAtomic = isAtomic });
 
