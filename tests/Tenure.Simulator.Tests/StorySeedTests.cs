@@ -12,7 +12,8 @@ public sealed class StorySeedTests(ITestOutputHelper output) : SeedSuite(finder:
     /// <summary>So many of the shortest stories of each kind of finding are printed.</summary>
     private const int MaxNarrated = 5;
 
-    private protected override ulong[] KnownSeeds => [543, 750, 812, 1440, 2180, 2918, 100_259, 100_960, 101_022];
+    private protected override ulong[] KnownSeeds =>
+        [543, 750, 812, 1440, 2180, 2918, 100_259, 100_960, 101_022, 200_054, 200_959, 202_204, 202_814];
 
     private protected override string[] Situations =>
     [

@@ -69,6 +69,12 @@ internal sealed class PeriodShift
     public bool Replaces(long tick) => OfFormer(tick) is { } expected
         && new[] { _next, Dropped }.Any(other => other is { } own && Repeats(expected, tick, own));
 
+    /// <summary>Whether the new schedule's first tick, or the dropped one, is in the same unit of the calendar as an earlier tick.</summary>
+    public bool HasTickInPeriodOf(long tick) => new[] { _next, Dropped }.Any(other =>
+        other is { } own && Periods.AreSame(Periods.UnitOf(own, new(_plan.NextAfter), Local), own, tick, Local));
+
+    private long Local(long instant) => _plan.ToLocal(_plan.TimeZone, instant);
+
     private void Compare(ExpectedTicks expected, ExpectedTicks? former, long next)
     {
         if (TryDrop(expected, next) || TryWithdraw(expected, next)) return;

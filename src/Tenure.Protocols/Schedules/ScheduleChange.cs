@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Tenure.Protocols.Schedules;
 
 /// <summary>
@@ -36,7 +38,11 @@ internal static class ScheduleChange
         long[] shared = [.. former.SharedWith(own, state.Cursor, since).Take(Backlog.MaxTicks + 1)];
         PeriodShift shift = new(plan, state, since, now, lastKept: shared.Length > 0 ? shared[^1] : null, skipped);
         long[] undone = [.. waited.Where(tick => tick <= since && tick != state.Change?.Repeats?.Later)];
-        if (undone is [.., var last] && shift.Replaces(last)) undone = undone[..^1];
+
+        // The last change may have left a period to a tick that this one takes away before it has come.
+        long? replaced = state.Next > now && state.Change is { Expected: not null } earlier ? earlier.Replaced : null;
+        if (replaced is { } owed && !shift.HasTickInPeriodOf(owed)) (undone, replaced) = ([owed], null);
+        else if (undone is [.., var last] && shift.Replaces(last)) (undone, replaced) = (undone[..^1], last);
 
         if (shift.Withdrawn is { } withdrawn)
         {
@@ -62,7 +68,7 @@ internal static class ScheduleChange
             RetryAt = Retries.BeforeNextTick(plan, state, now),
             NextDelay = state.Next > now ? 0 : state.NextDelay,
             Uncounted = wantedSince > state.Cursor ? new UncountedSpan(state.Cursor, wantedSince) : null,
-            Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition, shift.Expected),
+            Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition, shift.Expected) { Replaced = replaced },
         };
         return plan.IsAtomic && state.DroppedTick is { } tick ? FailedTicks.Add(state, [tick], plan.TicksOf) : state;
     }
@@ -155,7 +161,9 @@ internal static class ScheduleChange
         List<SkippedRange> ranges = [];
         foreach (long tick in ticks)
         {
-            SkipReason reason = pauses.Any(pause => pause.Contains(tick)) ? SkipReason.Paused : SkipReason.ScheduleChanged;
+            // A period's second tick would not have run without the pause either.
+            bool isPaused = pauses.Any(pause => pause.Contains(tick)) && tick != state.Change?.Repeats?.Later;
+            SkipReason reason = isPaused ? SkipReason.Paused : SkipReason.ScheduleChanged;
             if (ranges is [.., var last] && last.Reason == reason) ranges[^1] = last with { Last = tick, Count = last.Count + 1 };
             else ranges.Add(new SkippedRange(reason, tick, tick, Count: 1));
         }
@@ -173,7 +181,12 @@ internal sealed record UncountedSpan(long After, long UpTo);
 /// <param name="FormerTimeZone">The id of that schedule's time zone.</param>
 /// <param name="Repeats">Null unless the change has given one period two ticks.</param>
 /// <param name="Expected">Null once a planned tick has started.</param>
-internal sealed record LastChange(string FormerExpression, string FormerTimeZone, RepeatedPeriod? Repeats, ExpectedTicks? Expected);
+internal sealed record LastChange(string FormerExpression, string FormerTimeZone, RepeatedPeriod? Repeats, ExpectedTicks? Expected)
+{
+    /// <summary>A skipped tick that is not listed, because the new schedule's first one is in its period.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long? Replaced { get; init; }
+}
 
 /// <summary>The rhythm from before a series of changes. Each of them is compared with it, and not with a schedule that never ran.</summary>
 /// <param name="Last">Its last tick; null if it had none.</param>

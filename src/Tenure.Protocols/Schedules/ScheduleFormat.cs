@@ -112,7 +112,7 @@ internal static class ScheduleFormat
 
     private static bool IsValid(LastChange change) =>
         IsText(change.FormerExpression) && IsText(change.FormerTimeZone)
-        && IsInstant(change.Repeats?.Earlier) && IsInstant(change.Repeats?.Later)
+        && IsInstant(change.Repeats?.Earlier) && IsInstant(change.Repeats?.Later) && IsInstant(change.Replaced)
         && IsInstant(change.Expected?.Last) && IsInstant(change.Expected?.Next) && IsText(change.Expected?.TimeZone ?? "");
 
     private static bool IsValid(SkippedRange? range) =>

@@ -28,6 +28,7 @@ internal static class RepeatedEffects
             }
         }
 
+        if (state.Change?.Repeats?.Later is { } second) Doubt(second, second, includesPlanned: true);
         return former is null ? state : MarkSecondTicks(plan, state, [ticks, former]);
 
         void Doubt(long from, long to, bool includesPlanned) => state = FailedTicks.Change(state, new(from, to), plan.TicksOf, range =>

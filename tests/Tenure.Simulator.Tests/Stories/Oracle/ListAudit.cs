@@ -114,6 +114,7 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
 
     private bool IsServedByRun(KnownTick tick) => ledger.Calls.Exists(call =>
         call.Tick != tick && MayHaveCommitted(call) && (call.Tick.Period == tick.Period
+            || (call.Tick.Period.IsCutShort && call.Tick.Time >= tick.Period.Start && call.Tick.Time < tick.Time)
             || (Kind.ServesPresent && call.Started >= tick.Time)
             || (tick.Duty == Duty.Manual && call.Tick.Time <= tick.Time)
             || (call.Tick.Duty == Duty.Manual && call.Tick.Time >= tick.Time && ledger.Rhythms.Count > 1)));
