@@ -30,18 +30,20 @@ internal static class ScheduleChange
         // What is too old to run is listed as a range of the former schedule, however long the job was away.
         if (plan.Missed != MissedPolicy.All)
             state = OwedTicks.LimitCatchUp(plan, state, missedUpTo: Math.Min(since, now - plan.Grace), now - OwedTicks.CatchUpTime);
+        state = RepeatedEffects.MarkBeforeChange(plan, state);
         since = Math.Max(since, Math.Min(state.Cursor, now));
         long[] waited = [.. former.Between(state.Cursor, now).Where(tick => !own.Has(tick))];
         long[] displaced = [.. own.Between(Math.Max(state.Cursor, wantedSince), since).Where(tick => !former.Has(tick))];
         long[] ofRival = [.. TicksOfRival(plan, state, now).Where(tick => !former.Has(tick) && !(own.Has(tick) && tick > wantedSince))];
         long[] skipped = [.. waited, .. displaced, .. ofRival];
         long[] shared = [.. former.SharedWith(own, state.Cursor, since).Take(Backlog.MaxTicks + 1)];
-        PeriodShift shift = new(plan, state, since, now, lastKept: shared.Length > 0 ? shared[^1] : null, skipped);
-        long[] undone = [.. waited.Where(tick => tick <= since && tick != state.Change?.Repeats?.Later)];
+        long[] owed = [.. skipped.Where(tick => tick != state.Change?.Repeats?.Later)];
+        PeriodShift shift = new(plan, state, since, now, lastKept: shared.Length > 0 ? shared[^1] : null, owed);
+        long[] undone = [.. waited.Intersect(owed).Where(tick => tick <= since && !Pauses.Of(state).Any(pause => pause.Contains(tick)))];
 
         // The last change may have left a period to a tick that this one takes away before it has come.
         long? replaced = state.Next > now && state.Change is { Expected: not null } earlier ? earlier.Replaced : null;
-        if (replaced is { } owed && !shift.HasTickInPeriodOf(owed)) (undone, replaced) = ([owed], null);
+        if (replaced is { } left && !shift.HasTickInPeriodOf(left)) (undone, replaced) = ([left], null);
         else if (undone is [.., var last] && shift.Replaces(last)) (undone, replaced) = (undone[..^1], last);
 
         if (shift.Withdrawn is { } withdrawn)
@@ -50,7 +52,7 @@ internal static class ScheduleChange
             state = FailedTicks.Change(state, new(withdrawn, withdrawn), plan.TicksOf, _ => null);
         }
 
-        state = OwedTicks.ListUndone(plan, state, undone);
+        if (plan.OwesTicks) state = FailedTicks.Add(state, undone, plan.TicksOf);
         state = new[] { waited, displaced, ofRival }.Aggregate(state, Skip);
         if (shift.Dropped is { } dropped) state = Skip(state, [dropped]);
 

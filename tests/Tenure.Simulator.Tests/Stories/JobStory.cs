@@ -96,8 +96,8 @@ internal sealed class JobStory
     {
         if (_stage.IsAttended) _stage.WaitUntil(_stage.Now);
         if (_stage.Findings.HasAny) return;
-        List<IReadOnlyList<string>> responses = _stage.Probe();
         JobStatus before = _stage.Status;
+        List<IReadOnlyList<string>> responses = _stage.Probe();
         if (_stage.IsAttended) _stage.WaitUntil(_stage.Now);
         JobStatus? status = _stage.IsAttended ? _stage.Status : null;
         if (_stage.Findings.IsNarrated)

@@ -54,14 +54,6 @@ internal static class OwedTicks
         return due > upTo ? state : Skips.UpTo(plan, ListUpTo(plan, state, upTo), upTo, SkipReason.Missed);
     }
 
-    /// <summary>Lists what a change of the schedule leaves undone.</summary>
-    /// <param name="plan">The new schedule.</param>
-    /// <param name="state">The record, which still has the former schedule.</param>
-    /// <param name="undone">The former schedule's ticks that the change has skipped, and whose periods get no other.</param>
-    public static ScheduleState ListUndone(SchedulePlan plan, ScheduleState state, IEnumerable<long> undone) => plan.OwesTicks
-        ? FailedTicks.Add(state, undone.Where(tick => !Pauses.Of(state).Any(pause => pause.Contains(tick))), plan.TicksOf)
-        : state;
-
     /// <summary>The newest listed or paused tick before this one, or a later instant; null if there is none.</summary>
     public static long? UndoneBefore(ScheduleState state, long tick) => (state.FailedRanges ?? [])
         .Select(range => (range.First, range.Last))

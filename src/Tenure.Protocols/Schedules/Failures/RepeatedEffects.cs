@@ -17,22 +17,23 @@ internal static class RepeatedEffects
             // The database itself refuses a second commit of the run's own tick.
             if (plan.IgnoresTick)
             {
-                Doubt(0, run.Tick - 1, includesPlanned: true);
-                Doubt(run.Tick + 1, run.Started, includesPlanned: true);
+                MarkSpan(0, run.Tick - 1, includesPlanned: true);
+                MarkSpan(run.Tick + 1, run.Started, includesPlanned: true);
             }
             else if (run.IsManual || IsPlanned(run.Tick))
             {
                 // Planned ticks have a period each, and a requested one shares that of the planned tick before it.
-                if (!IsPlanned(run.Tick)) Doubt(StartOf(run.Tick), run.Tick - 1, includesPlanned: true);
-                Doubt(run.Tick + 1, Math.Min(run.Ended ?? run.Started, (EndOf(run.Tick) ?? long.MaxValue) - 1), includesPlanned: false);
+                if (!IsPlanned(run.Tick)) MarkSpan(StartOf(run.Tick), run.Tick - 1, includesPlanned: true);
+                MarkSpan(run.Tick + 1, Math.Min(run.Ended ?? run.Started, (EndOf(run.Tick) ?? long.MaxValue) - 1), includesPlanned: false);
             }
         }
 
-        if (state.Change?.Repeats?.Later is { } second) Doubt(second, second, includesPlanned: true);
+        if (state.Change?.Repeats?.Later is { } second) state = Doubt(plan, state, second);
         return former is null ? state : MarkSecondTicks(plan, state, [ticks, former]);
 
-        void Doubt(long from, long to, bool includesPlanned) => state = FailedTicks.Change(state, new(from, to), plan.TicksOf, range =>
-            includesPlanned || (range.End is null && !IsPlanned(range.First)) ? range with { IsInDoubt = true } : range);
+        void MarkSpan(long from, long to, bool includesPlanned) => state = FailedTicks.Change(
+            state, new(from, to), plan.TicksOf,
+            range => includesPlanned || (range.End is null && !IsPlanned(range.First)) ? range with { IsInDoubt = true } : range);
 
         bool IsPlanned(long tick) => ticks.Has(tick) || former?.Has(tick) == true;
 
@@ -47,6 +48,23 @@ internal static class RepeatedEffects
         long? EndOf(long tick) => tick == state.Change?.Expected?.Last ? null
             : former?.Has(tick) == true && !ticks.Has(tick) ? ticks.NextAfter((former.NextAfter(tick) ?? tick) - 1)
             : ticks.NextAfter(tick);
+    }
+
+    /// <summary>
+    /// A record knows two schedules, so a further one ends what it knows of the oldest one's periods. That schedule's last listed tick
+    /// and the requested ones may share theirs with another tick.
+    /// </summary>
+    public static ScheduleState MarkBeforeChange(SchedulePlan plan, ScheduleState state)
+    {
+        if (!plan.IsAtomic || state is not { Change: { } change, FailedRanges: { } ranges }) return state;
+        TickSequence outgoing = plan.TicksOf(state with { Backlog = null });
+        TickSequence? oldest = plan.TicksOf(change.FormerExpression, change.FormerTimeZone);
+        long lastRun = state.Runs.Where(run => oldest?.Has(run.Tick) == true).Max(run => (long?)run.Tick) ?? 0;
+        ILookup<bool, long> byOldest = ranges.Select(range => range.Last)
+            .Where(tick => !outgoing.Has(tick) && plan.NextAfter(tick - 1) != tick)
+            .ToLookup(tick => oldest?.Has(tick) == true);
+        return byOldest[false].Concat(byOldest[true].TakeLast(1).Where(tick => tick >= lastRun))
+            .Aggregate(state, (next, tick) => Doubt(plan, next, tick));
     }
 
     /// <summary>Whether a run of this tick, which need not be listed, could repeat an effect that the database does not refuse.</summary>
@@ -92,8 +110,7 @@ internal static class RepeatedEffects
         if (Successes(state).FirstOrDefault(run => run.IsRerun || !run.IsManual) is not { } last) return null;
         PeriodUnit? unit = Periods.UnitOf(next.Tick, new(plan.NextAfter), Local);
         if (!Periods.AreSame(unit, last.Started, next.Tick, Local) || Periods.AreSame(unit, last.Tick, next.Tick, Local)) return null;
-        state = FailedTicks.Add(state with { Cursor = next.Tick }, [next.Tick], plan.TicksOf);
-        return FailedTicks.Change(state, new(next.Tick, next.Tick), plan.TicksOf, range => range with { IsInDoubt = true });
+        return Doubt(plan, FailedTicks.Add(state with { Cursor = next.Tick }, [next.Tick], plan.TicksOf), next.Tick);
 
         long Local(long instant) => plan.ToLocal(state.TimeZone, instant);
     }
@@ -119,7 +136,7 @@ internal static class RepeatedEffects
             (long Tick, PeriodUnit? Unit)[] rivals =
                 [.. served.Where(tick => other.Has(tick) && !own.Has(tick)).Select(tick => (tick, Periods.UnitOf(tick, other, Local)))];
             foreach (long tick in ends.Where(end => rivals.Any(rival => Shares(rival.Unit, rival.Tick, end))))
-                state = FailedTicks.Change(state, new(tick, tick), plan.TicksOf, range => range with { IsInDoubt = true });
+                state = Doubt(plan, state, tick);
 
             bool Shares(PeriodUnit? unit, long rival, long tick) => Periods.AreSame(unit, rival, tick, Local)
                 && own.Has(tick) && Periods.AreSame(Periods.UnitOf(tick, own, Local), rival, tick, Local);
@@ -129,6 +146,9 @@ internal static class RepeatedEffects
 
         long Local(long instant) => plan.ToLocal(state.TimeZone, instant);
     }
+
+    private static ScheduleState Doubt(SchedulePlan plan, ScheduleState state, long tick) =>
+        FailedTicks.Change(state, new(tick, tick), plan.TicksOf, range => range with { IsInDoubt = true });
 
     /// <summary>An interrupted run may have committed. Another attempt would show that, so only a tick's last one counts.</summary>
     private static IEnumerable<RunState> PossibleEffects(ScheduleState state) => state.Runs.DistinctBy(run => run.Tick)

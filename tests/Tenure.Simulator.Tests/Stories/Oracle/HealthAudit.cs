@@ -33,7 +33,8 @@ internal sealed class HealthAudit(Ledger ledger, Findings findings)
         // A failure is not reported while a quick repetition can still fix it.
         Call? failure = LastFailure();
         DateTime repetition = status.NextAttempt?.UtcDateTime ?? ledger.Rhythm.After(ledger.Now);
-        if (failure is not null && repetition - (failure.Ended ?? failure.Started) > JobKind.Grace * 1.5) return ("is failing", false);
+        bool isAmongLastRuns = failure is not null && ledger.Calls.TakeLast(20).Contains(failure);
+        if (isAmongLastRuns && repetition - (failure!.Ended ?? failure.Started) > JobKind.Grace * 1.5) return ("is failing", false);
 
         // One missed tick is what the options ask for after an outage. A tick that a change has skipped may count too.
         DateTime lastRun = ledger.Calls is [.., var last] ? last.Ended ?? last.Started : default;

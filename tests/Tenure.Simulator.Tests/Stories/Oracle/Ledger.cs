@@ -12,6 +12,7 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
     private Unit _unit;
     private DateTime _countedUpTo;
     private bool _isNextOptional;
+    private int _changes;
 
     /// <summary>Since when the job has existed without a break.</summary>
     private DateTime? _existsSince;
@@ -32,6 +33,8 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
     public List<(DateTime From, DateTime? To)> Pauses { get; } = [];
 
     public bool HasLeft { get; private set; }
+
+    public DateTime LeftAt { get; private set; }
 
     /// <summary>Since when nothing has kept the job from running.</summary>
     public DateTime AttendedSince { get; private set; }
@@ -67,7 +70,7 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
         Attend();
     }
 
-    public void Leave() => Count().HasLeft = true;
+    public void Leave() => (Count().HasLeft, LeftAt) = (true, Now);
 
     public void Return()
     {
@@ -88,6 +91,8 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
             tick.Duty = rhythm.Has(tick.Time) ? Duty.Owed : Duty.Displaced;
 
         foreach (KnownTick tick in _planned) tick.IsOfForgottenSchedule |= !rhythm.Has(tick.Time) && !Rhythm.Has(tick.Time);
+        foreach (KnownTick tick in _byTime.Values.Where(tick => tick.Duty == Duty.Manual)) tick.IsOfForgottenSchedule |= _changes > 1;
+        _changes++;
         bool keepsUnit = rhythm.Unit == Rhythm.Unit;
         if (!keepsUnit && _periods.TryGetValue(Rhythm.StartOf(Now), out Period? present)) present.IsCutShort = true;
         bool takesTickAway = keepsUnit && Rhythm.TickAround(Now) > Now;

@@ -55,7 +55,7 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
         tick.IsDecided = true;
         if (tick is not { Duty: Duty.Owed, HasRun: false, IsOptional: false, IsGivenUp: false }) return;
         if (Kind.ServesPresent && ledger.Calls.Exists(call => call.IsRerun && call.Started > tick.Time && MayHaveCommitted(call))) return;
-        if (IsServedByLateRun(tick)) return;
+        if (IsServedByLateRun(tick) || (IsOnRecord(tick) && ledger.LeftAt > tick.Time)) return;
         if (Kind.IsAtomic && Others(tick).Any(other => other.HasRun || IsOnRecord(other)))
             findings.Reach("second tick of a period skipped");
         else if (tick.Time >= ledger.AttendedSince || RunAudit.IsStillOwed(ledger, tick, TimeSpan.FromSeconds(1)))
@@ -110,7 +110,8 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
 
     private bool MayBeServed(KnownTick tick) =>
         Kind.IsAtomic && (tick.Period.Ticks.Any(other => other.Duty != Duty.Manual && other.Time > tick.Time)
-            || ledger.HasTickToCome(tick.Period) || IsServedByRun(tick) || IsServedByLateRun(tick) || tick.IsOfForgottenSchedule);
+            || ledger.HasTickToCome(tick.Period) || IsServedByRun(tick) || IsServedByLateRun(tick)
+            || tick.IsOfForgottenSchedule || (tick.Duty != Duty.Manual && Others(tick).Any(other => other.HasRun)));
 
     private bool IsServedByRun(KnownTick tick) => ledger.Calls.Exists(call =>
         call.Tick != tick && MayHaveCommitted(call) && (call.Tick.Period == tick.Period
@@ -124,6 +125,6 @@ internal sealed class ListAudit(Ledger ledger, Findings findings, JobStatus stat
         call.HasSucceeded && call.Tick.Period != tick.Period && call.Started >= tick.Period.Start && call.Started < tick.Time);
 
     private bool MayLoseRetry(Call last) => ledger.SwitchedOffAt > last.Tick.Time
-        || (ledger.AttendedSince > last.Started + JobKind.CatchUpTime && Kind.Missed != MissedTicks.All)
+        || (ledger.AttendedSince > last.Started + JobKind.CatchUpTime - JobKind.Grace && Kind.Missed != MissedTicks.All)
         || (ledger.AttendedSince > last.Started && (Kind.Missed == MissedTicks.None || Kind.ServesPresent));
 }

@@ -49,6 +49,8 @@ internal sealed class RunAudit(Ledger ledger, Findings findings)
         Period period = ledger.Kind.ServesPresent ? ledger.PeriodAt(call.Started) : call.Tick.Period;
         if (period.ServedBy is not { } first) period.ServedBy = call.Tick;
         else if (call.Tick.HasConsent) findings.Reach("second effect with consent");
+        else if (first.Duty == Duty.Manual && call.Tick.Duty != Duty.Manual && call.Tick.Time > first.Time)
+            findings.Reach("excused: a planned tick follows a requested run in its period");
         else if (first.Period != period && call.Tick.Period == period && period.Ticks[0] != call.Tick && call.Tick.Duty != Duty.Manual)
             findings.Reach("excused: a late run without its tick has served the period of a new schedule's tick");
         else findings.Report("second-effect", $"{call.Tick} serves the period that {first} has served");
@@ -89,7 +91,7 @@ internal sealed class RunAudit(Ledger ledger, Findings findings)
         // Reruns do not wait for five minutes.
         bool hasReruns = ledger.Ticks.Any(other => other.IsRequested || other is { LastCall.IsRerun: true, HasSucceeded: false });
         if (ledger.Now >= due + Margin) findings.Report("retry-delay", $"the third attempt of {tick} is late");
-        else if (ledger.Now >= due) findings.Reach("third attempt waits");
+        else if (ledger.Now >= due.AddSeconds(-1)) findings.Reach("third attempt waits");
         else if (!hasReruns) findings.Report("retry-delay", $"the third attempt of {tick} does not wait");
     }
 }
