@@ -46,7 +46,7 @@ internal static class RepeatedEffects
         }
 
         long? EndOf(long tick) => tick == state.Change?.Expected?.Last ? null
-            : former?.Has(tick) == true && !ticks.Has(tick) ? ticks.NextAfter((former.NextAfter(tick) ?? tick) - 1)
+            : former?.Has(tick) == true ? ticks.NextAfter((former.NextAfter(tick) ?? tick) - 1)
             : ticks.NextAfter(tick);
     }
 

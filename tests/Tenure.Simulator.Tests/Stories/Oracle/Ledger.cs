@@ -123,7 +123,7 @@ internal sealed class Ledger(JobKind kind, Func<DateTime> clock)
         bool isInPause = Pauses.Exists(pause => pause.From < passed && !(pause.To < passed));
         Period period = PeriodOf(passed);
         if (!isInPresentPeriod && period.Ticks.Count > 0) return;
-        bool isOwed = takesTickAway && isInPresentPeriod && passed > _existsSince && !isInPause && !IsPaused;
+        bool isOwed = takesTickAway && isInPresentPeriod && passed > _existsSince && !isInPause && !IsPaused && !_isNextOptional;
         KnownTick substitute = Add(new(passed, Duty.Substitute, period) { IsOptional = !isOwed, IsDecided = true });
         _planned.Insert(_planned.FindLastIndex(tick => tick.Time < passed) + 1, substitute);
     }
