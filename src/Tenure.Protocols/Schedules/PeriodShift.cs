@@ -69,7 +69,7 @@ internal sealed class PeriodShift
     public bool Replaces(long tick) => OfFormer(tick) is { } expected
         && new[] { _next, Dropped }.Any(other => other is { } own && Repeats(expected, tick, own));
 
-    /// <summary>Whether the new schedule's first tick, or the dropped one, is in the same unit of the calendar as an earlier tick.</summary>
+    /// <summary>Whether the new schedule's first tick, or the dropped one, shares a unit of the calendar with an earlier tick.</summary>
     public bool HasTickInPeriodOf(long tick) => new[] { _next, Dropped }.Any(other =>
         other is { } own && Periods.AreSame(Periods.UnitOf(own, new(_plan.NextAfter), Local), own, tick, Local));
 

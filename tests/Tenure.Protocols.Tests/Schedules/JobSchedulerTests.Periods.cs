@@ -75,8 +75,8 @@ public sealed partial class JobSchedulerTests
     {
         SchedulePlan At(int hour) => Atomic(Day) with { Expression = $"{hour}", NextAfter = Ticks(hour).NextAfter, Parse = Parse };
         static TickSequence Parse(string hour, string zone) => Ticks(int.Parse(hour));
-        static TickSequence Ticks(int hour) => new(after =>
-            Enumerable.Range(0, 100).Where(day => day % 7 is 0 or 4).Select(day => (day * Day) + (hour * Hour)).First(tick => tick > after));
+        static TickSequence Ticks(int hour) => new(after => Enumerable.Range(0, 100)
+            .Where(day => day % 7 is 0 or 4).Select(day => (day * Day) + (hour * Hour)).First(tick => tick > after));
         Work(Create(At(9)), 9 * Hour);
         _plan = At(17);
         Work(Leader(), 10 * Hour);
