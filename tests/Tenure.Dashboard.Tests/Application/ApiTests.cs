@@ -29,7 +29,7 @@ public sealed class ApiTests
             ("jobs/run", new { name = "report", expected = "latest" }, "400 The expected state is not a job's version"),
             ("jobs/pause", new { name = "report", expected = new string('0', 57) }, "409 Job 'report' has changed, so nothing was done"),
             ("jobs/rename", new { name = "report", newName = " " }, "400 "),
-            ("failed-ticks/run-again", new { }, "400 The request needs 'failedUntil'."),
+            ("failed-ticks/run-again", new { }, "400 The request needs 'failedUntil', from"),
             ("failed-ticks/count", new { name = "other" }, "404 This application has no such job."),
             ("groups/grow", new { name = "shop", count = 2 }, "404 This application has no group 'shop'."),
             ("groups/raise-tokens", new { name = "orders", token = -1 }, "400 "),

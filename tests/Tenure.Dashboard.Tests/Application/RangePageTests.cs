@@ -80,7 +80,7 @@ public sealed class RangePageTests(Browser browser)
 
         await open.ConfirmAsync();
 
-        await open.ShowsAsync("#confirm-error", "already has a run in the present period");
+        await open.ShowsAsync("#confirm-error", "has had its tick of the present period");
         (await replica.Jobs.GetJob("bill").GetStatusAsync())!.IsRunRequested.ShouldBeFalse();
         await open.Page.CheckAsync("#confirm-consent input");
         await open.ConfirmAsync();

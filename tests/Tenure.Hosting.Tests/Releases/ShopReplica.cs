@@ -33,8 +33,9 @@ internal sealed class ShopReplica(string name, ShopDatabase database, Type versi
     public async Task ActAsync(
         string verb, DateTimeOffset? tick = null, string job = ShopService.Invoices, bool allowRepeats = false)
     {
-        using HttpResponseMessage response =
-            await Client.PostAsJsonAsync(Api($"jobs/{verb}"), new { name = job, tick, allowRepeats });
+        // The previous release refuses a field that it lacks.
+        object body = allowRepeats ? new { name = job, tick, allowRepeats } : new { name = job, tick };
+        using HttpResponseMessage response = await Client.PostAsJsonAsync(Api($"jobs/{verb}"), body);
         response.IsSuccessStatusCode.ShouldBeTrue(await response.Content.ReadAsStringAsync());
     }
 

@@ -234,7 +234,8 @@ public sealed class EditedScheduleTests : IAsyncLifetime
     [Fact]
     public async Task A_stored_schedule_that_is_now_refused_stays_in_use()
     {
-        _saved = new((await StoreAsync("0 9 1,30 * *", "UTC", next: null)).Expression);
+        long next = _shop.Clock.GetUtcNow().AddHours(9).ToUnixTimeMilliseconds();
+        _saved = new((await StoreAsync("0 9 1,30 * *", "UTC", next)).Expression);
         await StartReportAsync();
 
         await _shop.AdvanceAsync(hours: 10);
