@@ -19,7 +19,8 @@ namespace Tenure.Protocols.Schedules;
 /// <param name="FailedUpTo">The newest failed tick; 0 if there was none.</param>
 internal sealed record JobVersion(uint Run, TickPhase Phase, uint Present, uint Settings, uint Lost, long FailedCount, long FailedUpTo)
 {
-    private const int Length = 57;
+    /// <summary>Without the count of failed ticks, which has two digits as in earlier versions, or more if it needs them.</summary>
+    private const int FixedLength = 45;
     private const string ManyRuns = "too many runs have started to tell what has changed";
 
     public static JobVersion Of(ScheduleState state) => new(
@@ -34,14 +35,15 @@ internal sealed record JobVersion(uint Run, TickPhase Phase, uint Present, uint 
     /// <summary>Returns null if the text is not a result of <see cref="ToString"/>.</summary>
     public static JobVersion? Parse(string text)
     {
-        if (text.Length != Length || !text.All(char.IsAsciiHexDigit)) return null;
-        return new((uint)At(0, 8), (TickPhase)At(8, 1), (uint)At(9, 8), (uint)At(17, 8), (uint)At(25, 8), At(33, 12), At(45, 12));
+        if (text.Length - FixedLength is not (>= 2 and <= 12 and var digits) || !text.All(char.IsAsciiHexDigit)) return null;
+        return new(
+            (uint)At(0, 8), (TickPhase)At(8, 1), (uint)At(9, 8), (uint)At(17, 8), (uint)At(25, 8), At(33, digits), At(33 + digits, 12));
 
         long At(int start, int length) => long.Parse(text.AsSpan(start, length), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
     }
 
     public override string ToString() =>
-        FormattableString.Invariant($"{Run:x8}{(int)Phase:x1}{Present:x8}{Settings:x8}{Lost:x8}{FailedCount:x12}{FailedUpTo:x12}");
+        FormattableString.Invariant($"{Run:x8}{(int)Phase:x1}{Present:x8}{Settings:x8}{Lost:x8}{FailedCount:x2}{FailedUpTo:x12}");
 
     /// <summary>A planned tick that has satisfied an earlier request would have run anyway, so it does not count.</summary>
     public string? CheckRequest(ScheduleState state)

@@ -30,6 +30,7 @@ public sealed partial class JobSchedulerTests
         for (long now = Year; now <= Year + (30 * Minute); now += 1000) Work(leader, now, RunStatus.Failed);
 
         FailedTicks.CountIn(_record).ShouldBe(Year / 1000);
+        JobVersion.Parse(JobVersion.Of(_record).ToString()).ShouldBe(JobVersion.Of(_record));
         new RangeFolding(_record, _plan.TicksOf).Summarize(_record.FailedRanges!).ShouldHaveSingleItem().IsInDoubt.ShouldBeFalse();
         ScheduleFormat.Write(_record).Length.ShouldBeLessThan(7000);
     }

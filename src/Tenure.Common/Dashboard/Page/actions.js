@@ -232,7 +232,8 @@ function askForConsent(text, isRequired = true) {
   byId("confirm-consent").hidden = !text;
 }
 
-const bodyOf = action => ({ ...action.body, ...Object.fromEntries(new FormData(byId("confirm-form"))), allowRepeats: consentBox.checked });
+const bodyOf = action =>
+  ({ ...action.body, ...Object.fromEntries(new FormData(byId("confirm-form"))), ...(consentBox.checked && { allowRepeats: true }) });
 
 function confirmAction(action) {
   openAction = action;
