@@ -22,7 +22,7 @@ public sealed class JobViewTests
         (await LinesAsync(Nightly, "03-26 12:00", Leader)).ShouldBe("""
         job       report
         schedule  30 2 * * * in Europe/Berlin
-        version   5309419d036a9e7f193428d8ce3b0c442000000000000000000000000, for --expect
+        version   5309419d036a9e7f193428d8ce3b0c44200000000000000, for --expect
         leader    'web-2' with token 41
         state     failing: the last run that ended has not succeeded
         skipped   2 ticks: 2 missed

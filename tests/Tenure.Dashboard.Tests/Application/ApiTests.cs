@@ -27,7 +27,7 @@ public sealed class ApiTests
             ("jobs/run-again", new { name = "report", tick = "2024-02-28T00:00:00Z" }, "409 Job 'report': cannot run"),
             ("jobs/cancel", new { name = "report" }, "409 Job 'report' has no run to cancel."),
             ("jobs/run", new { name = "report", expected = "latest" }, "400 The expected state is not a job's version"),
-            ("jobs/pause", new { name = "report", expected = new string('0', 57) }, "409 Job 'report' has changed, so nothing was done"),
+            ("jobs/pause", new { name = "report", expected = new string('0', 47) }, "409 Job 'report' has changed, so nothing was done"),
             ("jobs/rename", new { name = "report", newName = " " }, "400 "),
             ("failed-ticks/run-again", new { }, "400 The request needs 'failedUntil', from"),
             ("failed-ticks/count", new { name = "other" }, "404 This application has no such job."),
