@@ -15,7 +15,7 @@ public sealed class StorySeedTests(ITestOutputHelper output) : SeedSuite(finder:
     private protected override ulong[] KnownSeeds =>
     [
         543, 750, 812, 1440, 2180, 2918, 100_259, 100_960, 101_022, 200_054, 200_959, 202_204, 202_814, 210_790, 211_161, 212_304, 214_300,
-        215_595, 218_319, 233_021,
+        215_595, 218_319, 233_021, 303_742,
     ];
 
     private protected override string[] Situations =>

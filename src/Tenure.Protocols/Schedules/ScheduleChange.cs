@@ -23,6 +23,7 @@ internal static class ScheduleChange
     {
         if (StartOfWait(plan, state, now) is { } cursor)
             return state with { Expression = plan.Expression, TimeZone = plan.TimeZone, Cursor = cursor };
+        long? droppedBefore = state.DroppedTick;
         TickSequence former = plan.TicksOf(state);
         TickSequence own = new(plan.NextAfter);
         (long wantedSince, long since) = StartOf(plan, state, now);
@@ -72,7 +73,11 @@ internal static class ScheduleChange
             Uncounted = wantedSince > state.Cursor ? new UncountedSpan(state.Cursor, wantedSince) : null,
             Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition, shift.Expected) { Replaced = replaced },
         };
-        return plan.IsAtomic && state.DroppedTick is { } tick ? FailedTicks.Add(state, [tick], plan.TicksOf) : state;
+
+        // An earlier change has listed its own dropped tick, and an operator may have dismissed that.
+        return plan.IsAtomic && state.DroppedTick is { } tick && tick != droppedBefore
+            ? FailedTicks.Add(state, [tick], plan.TicksOf)
+            : state;
     }
 
     /// <summary>
