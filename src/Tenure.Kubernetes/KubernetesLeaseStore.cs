@@ -30,6 +30,8 @@ internal sealed class KubernetesLeaseStore : ILeaseStore<LeaseSnapshot>
     /// <summary>A Lease has whole seconds. A standby whose watch fails sees the last renewal only at its next poll.</summary>
     public TimeSpan TakeoverDelay => TimeSpan.FromSeconds(1) + _pollInterval;
 
+    public TimeSpan PollInterval => _pollInterval;
+
     public Task<LeaseSnapshot> BeginAttemptAsync(CancellationToken cancellationToken) => GetAsync(cancellationToken);
 
     public Task<LeaseSnapshot> ReadAsync(CancellationToken cancellationToken) =>

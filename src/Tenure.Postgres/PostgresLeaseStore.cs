@@ -24,6 +24,8 @@ internal sealed class PostgresLeaseStore(ElectionContext context, ElectionClient
 
     public bool BatchesRequests => true;
 
+    public TimeSpan PollInterval => postgres.PollInterval;
+
     /// <summary>An absent server must not hold up a shutdown for several timeouts.</summary>
     public TimeSpan ReleaseTime => client.Timeouts.Usual * 3;
 

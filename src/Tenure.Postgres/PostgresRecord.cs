@@ -96,10 +96,10 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
     {
         RecordTable table = await LocateAsync(cancellationToken);
         // Each leader looks for a group's record. A missing table must not fill the server's log with errors.
-        if (options.CreateTable && !client.HasSeen(table))
+        if (!client.HasSeen(table))
         {
             Request find = client.NewRequest(FindTable, [table.QuotedName], row => row.GetBoolean(0), cancellationToken);
-            if (await client.ExecuteAsync(table, find) is false) return null;
+            if (await client.ExecuteAsync(table, find) is false) return options.CreateTable ? null : throw Missing(table);
         }
 
         Request request = client.NewRequest(read(table), values, parse, cancellationToken);
@@ -111,6 +111,12 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
         {
             return null;
         }
+    }
+
+    private LeaderElectionException Missing(RecordTable table)
+    {
+        PostgresException cause = new($"relation {table.QuotedName} does not exist", "ERROR", "ERROR", PostgresErrorCodes.UndefinedTable);
+        return new(client.Errors(table).Of(cause).Message, isTransient: false, cause) { LacksRecords = true };
     }
 
     /// <summary>A name has no line feed, so each pair has its own channel.</summary>

@@ -53,6 +53,24 @@ public abstract partial class ElectionContract
         next.Token.ShouldBeGreaterThan(hung.Token);
     }
 
+    /// <summary>Without the rule, the quicker candidate wins: that is the former leader wherever the other one polls.</summary>
+    [SkippableFact]
+    public async Task A_leader_that_gives_up_goes_last_and_leads_again_when_nobody_else_waits()
+    {
+        ICoordinator coordinator = await CoordinatorAsync();
+        LeaderElection sick = SteadyCandidate(coordinator, "a"), sound = SteadyCandidate(coordinator, "b");
+        Leadership hung = await CampaignAsync(sick);
+        Task<Leadership> waiting = await QueueAsync(coordinator, sound);
+
+        using (hung.StartWatchdog(TimeSpan.FromMilliseconds(10))) await LostAsync(hung);
+        await hung.DisposeAsync();
+        Task<Leadership> again = CampaignAsync(sick);
+
+        (await Task.WhenAny(waiting, again).WaitAsync(Deadline)).ShouldBeSameAs(waiting, "the candidate that has waited must lead next");
+        await (await waiting).DisposeAsync();
+        await (await again).DisposeAsync();
+    }
+
     /// <summary>A try does not retry, and a busy machine can miss the timeout of a request.</summary>
     private static async Task<Leadership?> TryAsync(LeaderElection candidate)
     {

@@ -87,6 +87,9 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     /// <summary>The candidate's side of the handover from hosts without work.</summary>
     internal ReserveRecord Reserves => LazyInitializer.EnsureInitialized(ref field, () => new ReserveRecord(this));
 
+    /// <summary>Keeps the candidate behind the others after it has given up.</summary>
+    internal Succession Succession => LazyInitializer.EnsureInitialized(ref field, () => new Succession(this));
+
     /// <summary>False for an election in which no host takes part by itself, such as a group's seat.</summary>
     internal bool MayHaveReserves { get; set; } = true;
 
@@ -94,8 +97,21 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     public async ValueTask<Leadership> CampaignAsync(CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        using IDisposable? request = MayHaveReserves ? Reserves.KeepClosed() : null;
-        return await CampaignWithoutRequestAsync(cancellationToken);
+        // A job has its own rules for a failed tick.
+        if (!Context.IsShortLived) await Succession.WaitForTurnAsync(cancellationToken);
+        if (!MayHaveReserves) return await CampaignWithoutRequestAsync(cancellationToken);
+        try
+        {
+            using IDisposable request = Reserves.KeepClosed();
+            return await CampaignWithoutRequestAsync(cancellationToken);
+        }
+        finally
+        {
+            // A host that stops closes its connections next.
+            Task left = Reserves.LeaveAsync();
+            if (cancellationToken.IsCancellationRequested)
+                await left.WaitAsync(TimeSpan.FromSeconds(1), Runtime.Time, CancellationToken.None).SuppressThrowing();
+        }
     }
 
     /// <inheritdoc/>

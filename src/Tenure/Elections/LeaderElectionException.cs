@@ -21,4 +21,7 @@ public class LeaderElectionException : Exception
 
     /// <summary>Whether the service has returned a record that cannot be used, and so has not refused the request.</summary>
     internal bool IsDamage { get; init; }
+
+    /// <summary>Whether the user has set up only what an election needs, and no place for records.</summary>
+    internal bool LacksRecords { get; init; }
 }

@@ -69,7 +69,8 @@ public sealed class LeaderElectionOptions : IOptionTable
 
     /// <summary>
     /// The longest pause before a failed campaign is retried; by default five seconds. The first pauses are
-    /// shorter. All pauses are random, so that candidates do not all retry at the same moment.
+    /// shorter. All pauses are random, so that candidates do not all retry at the same moment. A leader whose work
+    /// keeps failing pauses for up to twelve times as long, and for a minute at most.
     /// </summary>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(5);
 

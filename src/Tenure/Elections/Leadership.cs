@@ -1,4 +1,5 @@
 using Tenure.Protocols;
+using Tenure.Protocols.Leases;
 
 namespace Tenure;
 
@@ -15,6 +16,7 @@ public sealed partial class Leadership : IAsyncDisposable
     private readonly Leadership? _parent;
 
     private readonly ElapsedClock _clock;
+    private readonly MonotonicTime _began;
     private readonly ElectionRuntime _runtime;
     private readonly CancellationTokenSource _lost = new();
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -25,12 +27,14 @@ public sealed partial class Leadership : IAsyncDisposable
     private long _deadline;
     private int _reason;
     private MonotonicTime _ended;
+    private TimeSpan _stalled;
 
     internal Leadership(
         ILeadershipOwner owner, FencingToken token, ElapsedClock clock, ElectionRuntime runtime, MonotonicTime deadline)
     {
         _owner = owner;
         _clock = clock;
+        _began = clock.Now;
         _runtime = runtime;
         Token = token;
         token.WonFor ??= new(this);
@@ -78,6 +82,19 @@ public sealed partial class Leadership : IAsyncDisposable
     public LossReason? LossReason => Volatile.Read(ref _reason) is var reason and not 0 ? (LossReason)reason : null;
 
     /// <summary>
+    /// Throws unless the lease holds by the clock. Call it directly before each effect that no fence protects, such as a mail or a
+    /// payment. After a pause of the process, your code can run before its cancellation token is cancelled, but this call already throws.
+    /// </summary>
+    /// <remarks>A pause can still begin after the call. During a handover or a shutdown, the lease holds until the work has ended.</remarks>
+    /// <exception cref="FenceRefusedException">The lease has expired, or was taken away or released.</exception>
+    public void ThrowIfExpired()
+    {
+        if (Remaining > TimeSpan.Zero) return;
+        throw new FenceRefusedException(
+            FenceProblem.LeaseEnded, Token, new FenceStatus(Token.Scope, null), $"The leadership {Token} is over. Let this error end the work.");
+    }
+
+    /// <summary>
     /// Resigns. This method cancels <see cref="Lost"/>, waits until all callbacks have returned, and then lets another
     /// candidate lead. Until then the candidate renews its lease, but no longer than
     /// <see cref="LeaderElectionOptions.DrainTimeout"/>. After that limit the lease is not released, and others wait
@@ -99,7 +116,7 @@ public sealed partial class Leadership : IAsyncDisposable
     /// <summary>
     /// Ends this leadership with <see cref="LossReason.Stalled"/> if the work does not call
     /// <see cref="Watchdog.ReportProgress"/> for the given time. The lease is then no longer renewed, so another candidate
-    /// takes over even if the work never returns. Each loop of the work can have its own watchdog.
+    /// takes over even if the work never returns. This one then goes last. Each loop of the work can have its own watchdog.
     /// </summary>
     /// <param name="timeout">The longest time without progress, up to 30 days.</param>
     /// <returns>The watchdog. Dispose of it to stop watching.</returns>
@@ -124,8 +141,11 @@ public sealed partial class Leadership : IAsyncDisposable
     /// <summary>The candidate of the host that runs this leadership's works, while they run. Only the host may release the lease.</summary>
     internal ElectionContext? Host { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether the application has asked for another leader.</summary>
-    internal bool HasSteppedDown { get; private set; }
+    /// <summary>Why another candidate should lead next. The first reason counts, because it may cause the others.</summary>
+    internal GiveUp? GaveUp { get; set; }
+
+    /// <summary>How long a leadership that has ended made progress.</summary>
+    internal TimeSpan Worked => _ended - _began - _stalled;
 
     /// <summary>Set it before the leadership ends.</summary>
     internal EndCause? Cause { get; set; }
@@ -186,7 +206,7 @@ public sealed partial class Leadership : IAsyncDisposable
         CallerContext.Leave();
         if (LossReason is null)
         {
-            HasSteppedDown = true;
+            GaveUp ??= GiveUp.SteppedDown;
             HandOver();
         }
 
@@ -197,7 +217,16 @@ public sealed partial class Leadership : IAsyncDisposable
     }
 
     /// <summary>Ends the leadership like a watchdog with this timeout.</summary>
-    internal void Stall(TimeSpan timeout) => _owner.Stall(timeout);
+    internal void Stall(TimeSpan timeout)
+    {
+        if (LossReason is null)
+        {
+            GaveUp ??= GiveUp.Failed;
+            _stalled = timeout;
+        }
+
+        _owner.Stall(timeout);
+    }
 
     /// <summary>Ends the leadership and starts the callbacks in the background: see <see cref="DrainedAsync"/>.</summary>
     internal void End(LossReason reason)

@@ -31,6 +31,7 @@ internal static class CampaignLoop
 
         async Task<Leadership> CampaignAsync()
         {
+            if (hosted.HasLedOnce) await election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stoppingToken);
             election.Monitor.LeaderPolled += LogOnce;
             try
             {
@@ -81,12 +82,11 @@ internal static class CampaignLoop
             }
 
             await leadership.ResignAsync(CancellationToken.None);
-            if (leadership.HasSteppedDown) await Succession.WaitForSuccessorAsync(election, leadership.Token.Number, stoppingToken);
 
-            // The pause also follows a loss. Otherwise a candidate that keeps winning and losing would flood the
-            // service with requests, and others would hand over to it in vain. A candidate that handed over has not
-            // failed. It comes back at once if the other one fails.
-            if (leadership.LossReason == LossReason.HandedOver) backoff.Reset();
+            // The pause follows a loss. Otherwise a candidate that keeps winning and losing would flood the service with
+            // requests, and others would hand over to it in vain. A candidate that has handed over comes back at once if
+            // the other one fails. One that has given up waits for its turn in its next campaign.
+            if (leadership.LossReason == LossReason.HandedOver || leadership.GaveUp is not null) backoff.Reset();
             await backoff.PauseAsync(stoppingToken);
         }
     }

@@ -26,4 +26,17 @@ internal static partial class LeaderLogMessages
     [LoggerMessage(285, LogLevel.Information,
         "Election '{Election}': this host has no work, so it hands over the leadership with token {Token} to another candidate")]
     public static partial void ReserveHandsOver(this ILogger logger, string election, long token);
+
+    [LoggerMessage(614, LogLevel.Warning,
+        "Election '{Election}': the service {Service} has returned under token {Token}, although it was not cancelled. If it works on in "
+        + "callbacks, or is done, end it with: await Task.Delay(Timeout.Infinite, stoppingToken)")]
+    public static partial void ServiceReturned(this ILogger logger, string election, string service, long token);
+
+    [LoggerMessage(615, LogLevel.Information,
+        "Election '{Election}': no work runs here any more, so this host hands over the leadership with token {Token}")]
+    public static partial void FinishedLeaderHandsOver(this ILogger logger, string election, long token);
+
+    [LoggerMessage(616, LogLevel.Error,
+        "Election '{Election}': the leadership with token {Token} is over, so the host stops, as StopHostOnLoss asks")]
+    public static partial void StopsHost(this ILogger logger, string election, long token);
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Tenure.Protocols.Leases;
 
 namespace Tenure;
 
@@ -72,6 +73,7 @@ internal sealed class LeaderPolicy(LeaderElection election, Leadership leadershi
         if (!isUnexplained) return;
         election.Journal.Refused(refusal.Presented, refusal.Problem, refusal.Status);
         leadership.Cause = new EndCause(ElectionProblem.TokenRefused);
+        leadership.GaveUp ??= GiveUp.SteppedDown;
     }
 
     private void ReportFailure(Exception exception)
@@ -81,6 +83,8 @@ internal sealed class LeaderPolicy(LeaderElection election, Leadership leadershi
         {
             election.Journal.WorkFailed(exception, election.Runtime.Time.GetElapsedTime(_began));
             leadership.Cause = new EndCause("work_failed");
+            // An error after a handover or a stop has another cause than a sick replica.
+            if (leadership.LossReason is null && !stopping.IsCancellationRequested) leadership.GaveUp ??= GiveUp.Failed;
         }
 
         Log(log => Limited(log, exception).WorkThrew(election.Name, TokenNumber, exception));

@@ -20,11 +20,17 @@ internal sealed class LeaderWorkload(IReadOnlyList<LeaderWork> works) : IWorkloa
             return election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stopping);
         }
 
-        bool hasWork = Works.Any(work => !work.OnlyServesRequests);
-        return CampaignLoop.RunAsync(hosted, LeadAsync, stopping, hasWork ? null : new(election, servesRequests: Works.Count > 0));
+        bool hasWork = election.Reserves.IsWorker = Works.Any(work => !work.OnlyServesRequests);
+        if (Works.Any(work => work is HostedServiceWork)) election.Reserves.Id ??= election.Runtime.NewGuid().ToString("N");
+        ReserveCampaign? reserve = hasWork ? null : new(election, servesRequests: Works.Count > 0, hosted.Registration.LeadsWithoutWork);
+        return CampaignLoop.RunAsync(hosted, LeadAsync, stopping, reserve);
 
-        Task LeadAsync(Leadership leadership) => Works.Count > 0
-            ? new LeadershipRun(hosted, leadership, Works, stopping).RunAsync()
-            : election.Runtime.WaitForCancellationAsync(leadership.Lost, stopping);
+        Task LeadAsync(Leadership leadership)
+        {
+            if (hosted.Registration.StopsHostOnLoss) SingleLeadership.StopHostAfter(hosted, leadership);
+            return Works.Count > 0
+                ? new LeadershipRun(hosted, leadership, Works, stopping).RunAsync()
+                : election.Runtime.WaitForCancellationAsync(leadership.Lost, stopping);
+        }
     }
 }

@@ -11,6 +11,8 @@ internal sealed class LeadershipRun(
     private readonly LeaderPolicy _policy =
         new(hosted.Election, leadership, hosted.Logger, stopping) { Drains = works.Any(work => work.Drains) };
 
+    private readonly ReturnedServices _returned = new(hosted.Election, leadership, works.Count(work => !work.OnlyServesRequests));
+
     private long TokenNumber => leadership.Token.Number;
 
     /// <summary>Returns when the leadership must end, and all works have ended. It never throws.</summary>
@@ -19,6 +21,7 @@ internal sealed class LeadershipRun(
         // A log provider may read it to enrich the lines about the outcome.
         RunFlow.Begin(new RunContext(leadership), isExempt: true);
         await FinishRule.PrepareTakeoverAsync(_election, hosted.Fences, leadership, stopping);
+        using ReturnedServices returned = _returned;
         using WorkRun run = new(_election, leadership, _policy, finishTime: null, stopping);
         _policy.Report(await run.RaiseAndExecuteAsync(hosted, (root, lost) => LeadAsync(run, root, lost)));
 
@@ -49,6 +52,7 @@ internal sealed class LeadershipRun(
     private sealed class Part(LeadershipRun owner, WorkRun whole, WorkRun run) : IEndPolicy
     {
         private WorkOutcome? _reported;
+        private bool _hasReturned;
 
         public async Task<WorkOutcome> RunAsync(WorkScope root, LeaderWork work)
         {
@@ -67,7 +71,15 @@ internal sealed class LeadershipRun(
             owner._policy.Report(outcome);
             if (outcome is WorkOutcome.Refused or WorkOutcome.Failed) return whole.CancelAsync();
             if (!whole.IsCancelled) run.BeginDrain();
+            if (outcome is WorkOutcome.Returned) OnReturned(service: null);
             return Task.CompletedTask;
+        }
+
+        public void OnReturned(string? service)
+        {
+            // Code that has caught a refusal can return before its token is cancelled.
+            bool isUncancelled = !whole.IsCancelled && run.Leadership.Remaining > TimeSpan.Zero;
+            if (isUncancelled && !Interlocked.Exchange(ref _hasReturned, true)) owner._returned.OnReturned(service);
         }
     }
 

@@ -4,7 +4,8 @@ using Tenure.Records;
 namespace Tenure;
 
 /// <summary>
-/// The campaigns of a host without work, which leads only while no other kind of candidate takes part: see <see cref="ReserveRecord"/>.
+/// The campaigns of a host without work, which leads only while no other kind of candidate takes part, and never after a host with
+/// work: see <see cref="ReserveRecord"/>.
 /// </summary>
 internal sealed class ReserveCampaign
 {
@@ -14,17 +15,21 @@ internal sealed class ReserveCampaign
     private readonly ElectionRuntime _runtime;
     private readonly ReserveRecord _record;
     private readonly bool _servesRequests;
+    private readonly bool _ignoresWork;
 
     /// <summary>Is cancelled if the application has campaigned since this host last saw that nobody wants to lead.</summary>
     private CancellationToken _ownCampaign;
 
     private bool _mayBeNew = true;
     private bool _hasWarned;
+    private bool _awaitsWork;
 
     /// <param name="election">The host's candidate.</param>
     /// <param name="servesRequests">Whether requests wait for a leader. The host then campaigns even if it cannot use the record.</param>
-    public ReserveCampaign(LeaderElection election, bool servesRequests)
+    /// <param name="ignoresWork">Whether the host also follows one with work.</param>
+    public ReserveCampaign(LeaderElection election, bool servesRequests, bool ignoresWork)
     {
+        _ignoresWork = ignoresWork;
         (_election, _runtime, _record, _servesRequests) = (election, election.Runtime, election.Reserves, servesRequests);
         _ownCampaign = _record.NextOwnCampaign;
         if (_record.HasCampaigned) _ownCampaign = new(canceled: true);
@@ -34,9 +39,10 @@ internal sealed class ReserveCampaign
     /// <summary>Returns a leadership that is handed over as soon as another kind of candidate waits.</summary>
     public async Task<Leadership> RunAsync(CancellationToken stopping)
     {
+        await _election.Succession.WaitForTurnAsync(stopping);
         while (true)
         {
-            await WaitForTurnAsync(stopping);
+            await WaitUntilOpenAsync(stopping);
             _mayBeNew = false;
             if (await TryWinAsync(stopping) is { } leadership) return leadership;
 
@@ -46,7 +52,7 @@ internal sealed class ReserveCampaign
     }
 
     /// <summary>Returns when the record is open, or when this host must do without it.</summary>
-    private async Task WaitForTurnAsync(CancellationToken stopping)
+    private async Task WaitUntilOpenAsync(CancellationToken stopping)
     {
         int failures = 0;
         for (Backoff backoff = new(_election.Options.RetryDelay, _runtime); ; await backoff.PauseAsync(stopping))
@@ -62,6 +68,7 @@ internal sealed class ReserveCampaign
             failures = isTransient && !await CanReadLeaderAsync(stopping) ? 0 : failures + 1;
             if (isTransient && failures < MaxFailures) continue;
 
+            if (_awaitsWork) continue;
             await WaitUntilObservedAsync(stopping);
             Warn(OneLine.Of(error.Message));
             if (!_servesRequests) continue;
@@ -77,12 +84,24 @@ internal sealed class ReserveCampaign
         for (bool isNew = _mayBeNew; ; isNew = false)
         {
             Versioned<string?> seen = await _record.Document.ReadAsync(stopping);
+            NoteWork(seen.State);
             bool isFree = !_ownCampaign.IsCancellationRequested;
-            if (isFree && seen.State == ReserveRecord.Open) return;
+            if (isFree && seen.State == ReserveState.Open) return;
             bool mayOpen = (isFree && isNew && seen.Version is null) || await StaysVacantAsync(stopping);
-            if (!mayOpen || seen.State == ReserveRecord.Open) continue;
-            if (await _record.Document.TryWriteAsync(ReserveRecord.Open, seen.Version, stopping) is not null) return;
+            if (!mayOpen || _awaitsWork || seen.State == ReserveState.Open) continue;
+            if (await _record.Document.TryWriteAsync(ReserveState.Open, seen.Version, stopping) is not null) return;
         }
+    }
+
+    /// <summary>A record that has vanished was lost by its store, which does not mean that the work was removed.</summary>
+    private void NoteWork(string? state)
+    {
+        if (state is null || _ignoresWork) return;
+        _awaitsWork = ReserveState.HasWork(state);
+        if (_awaitsWork) _election.Monitor.StartObserving();
+        _election.Health.VacancyCause = _awaitsWork
+            ? "no replica runs the work. Start one that has it, or call LeadWithoutWork if it was removed for good"
+            : null;
     }
 
     private async Task<bool> CanReadLeaderAsync(CancellationToken stopping)
@@ -122,7 +141,7 @@ internal sealed class ReserveCampaign
         await WaitUntilObservedAsync(stopping);
         CancellationToken ownCampaign = _record.NextOwnCampaign;
         using var changed = CancellationTokenSource.CreateLinkedTokenSource(_election.Monitor.NextChange, stopping);
-        TimeSpan vacancy = _election.Monitor.Leader is null ? Succession.MaxVacancy(_election) : Timeout.InfiniteTimeSpan;
+        TimeSpan vacancy = _election.Monitor.Leader is null ? _election.Succession.MaxVacancy : Timeout.InfiniteTimeSpan;
         bool isUnchanged = await _runtime.TryDelayAsync(vacancy, changed.Token);
         stopping.ThrowIfCancellationRequested();
         if (!isUnchanged || !await IsVacantAsync(stopping)) return false;
@@ -208,9 +227,9 @@ internal sealed class ReserveCampaign
     private async Task WaitUntilClosedAsync(CancellationToken cancellationToken)
     {
         Document<string?> record = _record.Document;
-        for (Versioned<string?> seen = await record.ReadAsync(cancellationToken); seen.State is null or ReserveRecord.Open;)
+        for (Versioned<string?> seen = await record.ReadAsync(cancellationToken); seen.State is null or ReserveState.Open;)
         {
-            if (seen.Version is null) await record.TryWriteAsync(ReserveRecord.Open, expected: null, cancellationToken);
+            if (seen.Version is null) await record.TryWriteAsync(ReserveState.Open, expected: null, cancellationToken);
             seen = await record.ReadNextAsync(seen.Version, responded: null, cancellationToken);
         }
     }

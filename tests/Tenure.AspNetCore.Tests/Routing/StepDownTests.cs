@@ -73,6 +73,22 @@ public sealed class StepDownTests : RoutedHosts
     }
 
     [Fact]
+    public async Task A_replica_that_only_forwards_never_answers_for_a_worker_that_has_gone()
+    {
+        HostSetup withWork = new("worker") { Elect = election => election.RunWhileLeader((_, _) => Task.CompletedTask) };
+        WebApplication worker = await StartOwnerAsync(withWork), web = await StartAsync(new("web"));
+        TimeSpan vacancy = web.Services.Election(web.Services.GetRequiredService<ILeaderElection>().Name).Succession.MaxVacancy;
+        WebApplication impatient = await StartAsync(new("impatient") { Timeout = vacancy + TimeSpan.FromSeconds(2) });
+        await worker.StopAsync();
+
+        var waiting = PostAsync(web);
+        (await PostAsync(impatient)).Status.ShouldBe(HttpStatusCode.ServiceUnavailable);
+        await StartOwnerAsync(withWork with { Name = "next" });
+
+        (await waiting).ShouldBe((HttpStatusCode.OK, "next 0"));
+    }
+
+    [Fact]
     public async Task A_replica_that_only_forwards_serves_and_warns_if_it_may_not_use_the_record()
     {
         WebApplication web = await StartOwnerAsync(new("web") { RefusedRecord = ReserveRecord.Key });

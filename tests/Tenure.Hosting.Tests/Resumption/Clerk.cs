@@ -26,11 +26,15 @@ internal sealed class Clerk(DrillRow row)
     /// <summary>Responds when the replica is to fail, with the Unix time until which each lasting leadership is valid.</summary>
     public const string Cue = "cue";
 
+    /// <summary>Lasting work throws now, and whenever it starts again.</summary>
+    public const string Sicken = "sicken";
+
     /// <summary>Begins the line that says when lasting work has begun or ended. It is no request.</summary>
     public const string Span = "span";
 
     private readonly ConcurrentDictionary<Leadership, bool> _lasting = [];
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<bool> _sick = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _shouldHold = row.Work == Work.Steps;
     private volatile bool _holds;
     private int _running;
@@ -45,6 +49,9 @@ internal sealed class Clerk(DrillRow row)
             {
                 case Hold:
                     _shouldHold = true;
+                    break;
+                case Sicken:
+                    _sick.SetException(new IOException("This replica is sick."));
                     break;
                 case Release:
                     _released.TrySetResult();
@@ -77,7 +84,7 @@ internal sealed class Clerk(DrillRow row)
                 await CountAsync(() => fence.ExecuteAsync(
                     database, leadership.Token, (connection, transaction, token) => WriteAsync(connection, transaction, "", token), lost));
             }
-            while (await timer.WaitForNextTickAsync(lost));
+            while (await await Task.WhenAny(_sick.Task, timer.WaitForNextTickAsync(lost).AsTask()));
         }
         finally
         {

@@ -41,6 +41,12 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
         if (_cluster is not null) await _cluster.LagAsync(_replicas.IndexOf(survivor));
 
         var validUntil = JsonSerializer.Deserialize<Dictionary<string, double>>(await victim.RequestAsync(Clerk.Cue))!;
+        if (row.Failure == Failure.Sick)
+        {
+            await SickenAsync(victim, survivor);
+            return;
+        }
+
         await FailAsync(victim, survivor);
         double failed = await _database.NowAsync();
 
@@ -180,6 +186,24 @@ internal sealed class Drill(DrillRow row, string name, TimeSpan lease, DrillServ
         if (row.Failure is Failure.LagInStop or Failure.LostResponsesOfStandby) victim.Send(Signal.Terminate);
         if (row.LosesKeys) await _backend.LoseKeysAsync();
         if (row.Failure is Failure.LostKeys || row.Resets) await victim.SendAsync(Clerk.Release);
+    }
+
+    private async Task SickenAsync(Replica victim, Replica survivor)
+    {
+        int starts = Starts();
+        double failed = await _database.NowAsync();
+        await victim.SendAsync(Clerk.Sicken);
+        await UntilAsync("the survivor has written for a while", entries => entries.Count(IsOfSurvivor) > 5);
+
+        List<Entry> entries = await _database.ReadAsync();
+        Time = entries.First(IsOfSurvivor).Time - failed;
+        ShouldBeInOrder(entries);
+        WorksShouldNotOverlap(killed: null);
+        Starts().ShouldBe(starts, "The sick replica has led again.");
+        if (Time > Bound) throw new TimeoutException($"Too late after {victim.Id} became sick.");
+
+        bool IsOfSurvivor(Entry entry) => entry.Replica == survivor.Id && entry.Time > failed;
+        int Starts() => victim.Log.Count(line => IsSpan(line) && line.Contains($"{long.MaxValue}", StringComparison.Ordinal));
     }
 
     /// <summary>Gives a paused replica the chance to write with its old tokens.</summary>

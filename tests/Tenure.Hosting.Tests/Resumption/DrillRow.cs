@@ -48,6 +48,9 @@ internal enum Failure
 
     /// <summary>That server is paused, so its connections stay open.</summary>
     ServerPause,
+
+    /// <summary>The process lives, and from now on its work throws whenever it starts.</summary>
+    Sick,
 }
 
 internal enum Moment
@@ -137,6 +140,8 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
         // Only lasting work shows that a leadership survives on a bad link. A group also has a record and watches to lose.
         && (!HitsBackend || (Moment == Moment.Idle && (Work == Work.Leader || (Work == Work.Group && Failure == Failure.LostResponses))))
         && (!HitsServer || Backend is >= Backend.Serve and <= Backend.Kubernetes)
+        // A job and a tenant's work have their own rules for a failure.
+        && (Failure != Failure.Sick || (Moment, Work) is (Moment.Idle, Work.Leader))
         // The host's part is the same on all backends, so the further ones run its other kinds of work only in the hardest case.
         && (Backend <= Backend.Serve || Work == Work.Leader || HitsBackend || (Failure, Moment) is (Failure.Pause, Moment.Holding));
 
@@ -146,6 +151,9 @@ internal sealed record DrillRow(Failure Failure, Moment Moment, Work Work, Backe
     /// <summary>The promise, in seconds.</summary>
     public double Bound(TimeSpan lease)
     {
+        // The lease is released, so only the standby's poll and its first write remain. They get the time of any takeover.
+        if (Failure == Failure.Sick) return 5;
+
         // Consul ends a session after twice its TTL, and then keeps the lock closed for its lock-delay.
         double takeover = (Backend == Backend.Consul ? Math.Max(2 * lease.TotalSeconds, 35) : lease.TotalSeconds) + 5;
 

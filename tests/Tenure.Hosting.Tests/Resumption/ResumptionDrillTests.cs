@@ -43,6 +43,7 @@ public sealed class ResumptionDrillTests(ITestOutputHelper output)
         new(Failure.SlowResponsesInKill, Moment.Idle, Work.Leader, Backend.S3),
         new(Failure.ServerKill, Moment.Idle, Work.Leader, Backend.Consul),
         new(Failure.ServerPause, Moment.Idle, Work.Leader, Backend.Etcd),
+        .. DrillRow.All.Where(row => row.Failure == Failure.Sick),
     ];
 
     [SkippableFact]

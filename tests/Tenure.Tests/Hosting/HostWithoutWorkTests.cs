@@ -22,8 +22,9 @@ public sealed class HostWithoutWorkTests : Replicas
     }
 
     [Fact]
-    public async Task It_leads_only_while_no_host_with_work_takes_part()
+    public async Task It_leads_only_until_a_host_with_work_has_taken_part()
     {
+        Lease = TimeSpan.FromSeconds(4);
         IHost web = await StartAsync("web");
         await LeadsAsync(web);
         IHost a = await StartAsync("a", Work);
@@ -36,7 +37,34 @@ public sealed class HostWithoutWorkTests : Replicas
         await LeadsAsync(b);
         (await web.HealthAsync()).Description.ShouldEndWith("is not campaigning");
 
+        long? led = web.Services.Election("work").Health.LastToken;
         await b.StopAsync();
+        await web.BecomesAsync(HealthStatus.Degraded, "no replica runs the work");
+        web.Services.Election("work").Health.LastToken.ShouldBe(led);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task It_waits_for_work_that_had_gone_before_its_start_until_that_is_removed_for_good(bool losesRecord)
+    {
+        Lease = TimeSpan.FromSeconds(4);
+        IHost worker = await StartAsync("worker", Work);
+        await LeadsAsync(worker);
+        await Eventually.IsTrueAsync("it has said that it has work", async _ => await ReserveStateAsync(worker) == "work");
+        await worker.StopAsync();
+
+        IHost web = await StartAsync("web");
+        await Eventually.IsTrueAsync("it has read that", () => web.Services.Election("work").Health.VacancyCause is not null);
+        if (losesRecord) Failure = (_, key) => key.Contains(ReserveRecord.Key, StringComparison.Ordinal) ? new IOException("lost") : null;
+        await web.BecomesAsync(HealthStatus.Degraded, "no replica runs the work");
+        web.Services.Election("work").Health.LastToken.ShouldBeNull();
+
+        Failure = (_, _) => null;
+        IHost next = await StartAsync("next", election => election.LeadWithoutWork());
+        _ = next.Get<ILeaderStatus>();
+        await Eventually.IsTrueAsync("a leader", () => web.Get<ILeaderStatus>().Leader is not null);
+        await next.StopAsync();
         await LeadsAsync(web);
     }
 
@@ -56,7 +84,7 @@ public sealed class HostWithoutWorkTests : Replicas
         await Eventually.IsTrueAsync(
             "it has polled the leader often", () => web.Get<ILeaderStatus>().Leader is not null && Volatile.Read(ref requests) > 20);
 
-        (await web.Get<ILeaderElection>().OpenRecord(ReserveRecord.Key).ReadAsync(default)).ShouldBeNull();
+        (await ReserveStateAsync(web)).ShouldBe("work");
     }
 
     [Theory]
@@ -131,7 +159,7 @@ public sealed class HostWithoutWorkTests : Replicas
 
         Stopwatch vacancy = Stopwatch.StartNew();
         await Eventually.IsTrueAsync(
-            "it would have returned", () => election.Reserves.IsReserve || vacancy.Elapsed > Succession.MaxVacancy(election) * 2);
+            "it would have returned", () => election.Reserves.IsReserve || vacancy.Elapsed > election.Succession.MaxVacancy * 2);
 
         election.Reserves.IsReserve.ShouldBeFalse();
         IsReadOnly = _ => false;

@@ -35,6 +35,9 @@ public abstract class Replicas : IAsyncLifetime
 
     protected static Task LeadsAsync(IHost host) => Eventually.IsTrueAsync("the host leads", () => host.Get<ILeaderStatus>().IsLeader);
 
+    protected static async Task<string?> ReserveStateAsync(IHost host) =>
+        (await host.Services.Election("work").Reserves.Document.ReadAsync(default)).State;
+
     protected static void Work(LeaderElectionBuilder election) => election.RunWhileLeader(TestHost.IdleAsync);
 
     protected async Task<IHost> StartAsync(string name, Action<LeaderElectionBuilder>? add = null)

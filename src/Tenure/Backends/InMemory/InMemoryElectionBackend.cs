@@ -14,7 +14,7 @@ internal sealed class InMemoryElectionBackend(InMemoryElection election, LeaderE
     /// <summary>Completes when the leader that this candidate has deposed has ended its leadership.</summary>
     public Task FormerLeaderLeft { get; private set; } = Task.CompletedTask;
 
-    BackendCapabilities IElectionBackend.Capabilities => new() { DetectsCrashes = true };
+    BackendCapabilities IElectionBackend.Capabilities => new() { DetectsCrashes = true, HasQueue = true };
 
     public IElectionSession OpenSession()
     {

@@ -51,7 +51,9 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     public bool TokensFollowDate => true;
 
     /// <summary>A standby counts the lease from the poll that has shown the last renewal.</summary>
-    public TimeSpan TakeoverDelay => _settings.PollInterval;
+    public TimeSpan TakeoverDelay => PollInterval;
+
+    public TimeSpan PollInterval => _settings.PollInterval;
 
     /// <summary>An absent server must not hold up a shutdown for several timeouts.</summary>
     public TimeSpan ReleaseTime => TimeSpan.FromSeconds(3);

@@ -29,6 +29,9 @@ internal sealed record BackendCapabilities
     /// <summary>Whether a failed holder's lease expires only a whole duration after another candidate has first read it.</summary>
     public bool ReadersTimeLeases { get; init; }
 
+    /// <summary>How often a waiting candidate reads the lease if no notification wakes it; zero if it only watches.</summary>
+    public TimeSpan PollInterval { get; init; }
+
     /// <summary>How much longer than the lease it may take from a leader's crash until the next candidate can lead.</summary>
     public TimeSpan TakeoverDelay { get; init; }
 

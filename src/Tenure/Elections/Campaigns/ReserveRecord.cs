@@ -1,26 +1,23 @@
 using Microsoft.Extensions.Logging;
 using Tenure.Records;
+using static Tenure.ReserveState;
 
 namespace Tenure;
 
 /// <summary>
-/// Lets a candidate take the election from the <i>reserves</i>: the hosts that take part without work. They campaign only while this
-/// record is open, and hand over when it is not. Every other candidate closes it while it waits. See docs/dev/adr/0098.
+/// Lets a candidate take the election from a leader that does no work. The <i>reserves</i> are the hosts that take part without work.
+/// They campaign only while this record is open, and hand over when it is not. Every other candidate closes it while it waits, and a
+/// host with work closes it for good. See docs/dev/adr/0098.
 /// </summary>
-/// <remarks>
-/// The content is <c>open</c>, <c>closing</c> or <c>closed</c>. A campaign that must not wait for a rival closes it only when it has
-/// won, so that its peers can tell it from a reserve. Only a reserve creates the record, so most elections have none.
-/// </remarks>
 internal sealed partial class ReserveRecord(LeaderElection election)
 {
     public const string Key = "tenure-reserve";
-    public const string Open = "open";
-
-    private const string Closing = "closing";
-    private const string Closed = "closed";
 
     private readonly ElectionRuntime _runtime = election.Runtime;
     private readonly Pulse _ownCampaign = new(election.Runtime);
+    private volatile bool _isListed;
+    private volatile bool _isRefused;
+    private Task _change = Task.CompletedTask;
     private bool _hasCampaigned;
 
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
@@ -34,6 +31,12 @@ internal sealed partial class ReserveRecord(LeaderElection election)
 
     /// <summary>Whether this candidate campaigns or leads as a reserve.</summary>
     public bool IsReserve { get; set; }
+
+    /// <summary>Whether this candidate's host has work.</summary>
+    public bool IsWorker { get; set; }
+
+    /// <summary>The id under which the host lists itself while it waits. Only a host with a hosted service has one.</summary>
+    public string? Id { get; set; }
 
     /// <summary>The token of this candidate's last leadership as a reserve.</summary>
     public FencingToken? LastToken { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
@@ -50,39 +53,83 @@ internal sealed partial class ReserveRecord(LeaderElection election)
     {
         // A host that wins at once must still keep the reserves from following it.
         bool isUrgent = IsReserve || (election.Journal.IsHosted && !election.Context.IsShortLived);
+        _isListed = Id is not null && !election.Succession.HasFinished;
         StopOwnReserve();
         if (isUrgent) StartClosing();
         return new ReserveRequest(election);
     }
 
     /// <summary>Tells all others that a candidate which is no reserve waits or leads.</summary>
-    public void StartClosing() => _ = _runtime.Run(() => TryChangeAsync(Closed, election.Disposed));
+    public void StartClosing() => _change = _runtime.Run(() => TryChangeAsync(Close, election.Disposed));
+
+    /// <summary>Takes a host off the list when its campaign has ended. It also repeats a first write that has failed.</summary>
+    public Task LeaveAsync()
+    {
+        if (!IsWorker) return Task.CompletedTask;
+        _isListed = false;
+        // A host that has finished wins only after all who wait have had their time, so those on the list have crashed.
+        bool clears = election.Succession.HasFinished && election.Health.Leadership is not null;
+        Task before = _change;
+        return _change = _runtime.Run(async () =>
+        {
+            await before;
+            await TryChangeAsync(found => clears ? WithWork([]) : Close(found), election.Disposed);
+        });
+    }
 
     /// <summary>Asks the reserves to hand over. Returns false if no reserve leads, or if another candidate will follow it.</summary>
-    public Task<bool> RequestHandoverAsync(CancellationToken cancellationToken) => TryChangeAsync(Closing, cancellationToken);
+    public async Task<bool> RequestHandoverAsync(CancellationToken cancellationToken) =>
+        await TryChangeAsync(found => found is Open ? Closing : found, cancellationToken) is Open or Closing;
 
-    /// <summary>Returns false if the record is closed, missing or out of reach.</summary>
-    private async Task<bool> TryChangeAsync(string state, CancellationToken cancellationToken)
+    /// <summary>Returns true as soon as a host waits whose service has not returned, and false if that will never be known.</summary>
+    /// <param name="ifUnknown">The result if the record is missing or cannot be used.</param>
+    /// <param name="cancellationToken">Ends the wait without an exception.</param>
+    public async Task<bool> WaitForWorkerAsync(bool ifUnknown, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _change;
+            RetryPolicy retries = new() { MaxTime = ifUnknown ? TimeSpan.Zero : TimeSpan.MaxValue };
+            Versioned<string?> seen = await _runtime.RetryAsync(Document.ReadAsync, retries, cancellationToken);
+            while (HasWork(seen.State) ? Waiting(seen.State).All(id => id == Id) : !ifUnknown)
+                seen = await Document.ReadNextAsync(seen.Version, responded: null, cancellationToken);
+            return true;
+        }
+        catch (Exception)
+        {
+            return ifUnknown && !cancellationToken.IsCancellationRequested;
+        }
+    }
+
+    private string? Close(string? found)
+    {
+        // A login that may not create the record would otherwise fail again with each read.
+        if (!IsWorker || (found is null && _isRefused)) return found is Open or Closing ? Closed : found;
+        return WithWork(_isListed ? Waiting(found).Union([Id!]) : Waiting(found).Except([Id ?? ""]));
+    }
+
+    /// <summary>Returns the state before the change, or null if the record is missing or out of reach.</summary>
+    private async Task<string?> TryChangeAsync(Func<string?, string?> change, CancellationToken cancellationToken)
     {
         try
         {
             string? found = null;
-            await Document.UpdateAsync(Change, cancellationToken);
-            return found is Open or Closing;
-
-            string? Change(Versioned<string?> seen)
-            {
-                found = seen.State;
-                return found is Open or Closing && found != state ? state : null;
-            }
+            await Document.UpdateAsync(seen => change(found = seen.State) is var next && next != found ? next : null, cancellationToken);
+            return found;
+        }
+        catch (Exception exception) when (exception is NotSupportedException or LeaderElectionException { LacksRecords: true })
+        {
+            // An election needs no records.
+            return null;
         }
         catch (Exception exception)
         {
-            // An election needs neither records nor a permission for them, and its campaign reports an outage.
-            bool isNews = exception is not NotSupportedException && !cancellationToken.IsCancellationRequested
-                && election.Health.ServiceError is null && election.Context.Family.IsFirstReport(eventId: 282);
-            if (isNews) ReservesUnasked(election.Context.Log, election.Name, OneLine.Of(exception.Message));
-            return false;
+            // Nor does it need a permission for them, and its campaign reports an outage.
+            if (cancellationToken.IsCancellationRequested || election.Health.ServiceError is not null) return null;
+            _isRefused |= exception is LeaderElectionException { IsTransient: false };
+            if (election.Context.Family.IsFirstReport(eventId: 282))
+                ReservesUnasked(election.Context.Log, election.Name, OneLine.Of(exception.Message));
+            return null;
         }
     }
 

@@ -61,6 +61,9 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     /// <summary>Whether a vacancy is a problem although this candidate does not campaign.</summary>
     public bool ExpectsLeader { get; set; }
 
+    /// <summary>Why this candidate leaves a vacancy to others; null if it campaigns.</summary>
+    public string? VacancyCause { get; set; }
+
     /// <summary>The result of the last poll since this candidate's last victory.</summary>
     public LeaderInfo? PolledLeader => _polledLeader;
 
@@ -220,6 +223,8 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     {
         TimeSpan vacancy;
         lock (_gate) vacancy = _vacantSince is null ? TimeSpan.Zero : time.GetElapsedTime(_vacantSince.Value);
-        return vacancy > options.LeaseDuration ? new(ElectionProblem.NoLeader, $"nobody has led for {vacancy.TotalSeconds:0} s") : null;
+        if (vacancy <= options.LeaseDuration) return null;
+        string cause = VacancyCause is { } known ? $": {known}" : "";
+        return new(ElectionProblem.NoLeader, $"nobody has led for {vacancy.TotalSeconds:0} s{cause}");
     }
 }

@@ -126,4 +126,8 @@ internal static partial class LogMessages
 
     [LoggerMessage(116, LogLevel.Debug, "Polling {Record}, because notifications failed: {Reason}")]
     public static partial void RecordWatchFailed(this ILogger logger, string record, string reason);
+
+    [LoggerMessage(613, LogLevel.Information,
+        "Election '{Election}': this candidate has failed, so it lets the others lead first; without them, it leads again after {Pause}")]
+    public static partial void GoesLast(this ILogger logger, string election, TimeSpan pause);
 }

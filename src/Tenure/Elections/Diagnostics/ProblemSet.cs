@@ -15,6 +15,16 @@ internal sealed class ProblemSet(TimeProvider time)
         lock (_gate) _raised[problem.Kind] = entry;
     }
 
+    /// <summary>Extends the lifetime of a problem whose cause cannot recur for this time.</summary>
+    public void Prolong(string kind, TimeSpan pause)
+    {
+        lock (_gate)
+        {
+            if (_raised.GetValueOrDefault(kind) is { } entry && entry.Lifetime < TimeSpan.MaxValue)
+                _raised[kind] = entry with { Lifetime = entry.Lifetime + pause };
+        }
+    }
+
     public void Clear(string kind)
     {
         lock (_gate) _raised.Remove(kind);

@@ -19,6 +19,9 @@ internal interface ILeaseStore<T> : IDisposable
     /// <inheritdoc cref="BackendCapabilities.BatchesRequests"/>
     bool BatchesRequests => false;
 
+    /// <inheritdoc cref="BackendCapabilities.PollInterval"/>
+    TimeSpan PollInterval => TimeSpan.Zero;
+
     /// <inheritdoc cref="BackendCapabilities.TakeoverDelay"/>
     TimeSpan TakeoverDelay => TimeSpan.Zero;
 

@@ -14,6 +14,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
         BatchesRequests = store.BatchesRequests,
         CheckLeasesAsync = store.CheckLeasesAsync,
         ReadersTimeLeases = !store.ExpiresLeases,
+        PollInterval = store.PollInterval,
         TakeoverDelay = store.TakeoverDelay + (store.ExpiresLeases ? TimeSpan.Zero : Drift),
         ReadLeaseAsync = ReadLeaseAsync,
         Server = store.Server,

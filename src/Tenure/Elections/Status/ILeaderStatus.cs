@@ -29,9 +29,9 @@ public interface ILeaderStatus
 
     /// <summary>
     /// Gives up this process's leadership. Its works are cancelled and its routed requests finish, and then a standby leads. If there
-    /// is none, this process leads again. The call returns when the lease is released, or after the
-    /// <see cref="LeaderElectionOptions.DrainTimeout"/>. In a work or a routed request, it does not wait, because the release waits for
-    /// the caller.
+    /// is none, this process leads again. A preferred process asks for the leadership again after a minute.
+    /// The call returns when the lease is released, or after the <see cref="LeaderElectionOptions.DrainTimeout"/>. In a work or a routed
+    /// request, it does not wait, because the release waits for the caller.
     /// </summary>
     /// <param name="cancellationToken">Stops the wait, but not the handover.</param>
     /// <returns>False if this process does not lead.</returns>

@@ -76,7 +76,7 @@ internal sealed class GroupExclusion(LeaderElection election)
             {
                 return await Record.ReadAsync(cancellationToken);
             }
-            catch (NotSupportedException)
+            catch (Exception exception) when (exception is NotSupportedException or LeaderElectionException { LacksRecords: true })
             {
                 return null;
             }

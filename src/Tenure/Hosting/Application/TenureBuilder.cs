@@ -85,7 +85,7 @@ public sealed partial class TenureBuilder
 
     /// <summary>
     /// Adds an election for <see cref="ILeaderStatus"/> or for routing, or configures that of <c>RunWhileLeader</c> with this name. A
-    /// replica without work in it leads only while none with work takes part.
+    /// replica without work in it leads only until one with work has taken part.
     /// </summary>
     /// <param name="name">Identifies the election in the database.</param>
     /// <param name="configure">Gets the election's builder, for example to call <c>ServeLeaderEndpoints</c> or <c>ObserveOnly</c>.</param>

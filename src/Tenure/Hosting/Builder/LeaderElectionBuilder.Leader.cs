@@ -12,7 +12,8 @@ public sealed partial class LeaderElectionBuilder
     /// </summary>
     /// <remarks>
     /// All works of an election run together, under one leadership. If one throws, the others are cancelled and the host
-    /// resigns. A work that returns is done: the host keeps the leadership, and only the next leader runs it again.
+    /// resigns, and another host leads next. A work that returns is done: the host keeps the leadership, and only the next
+    /// leader runs it again.
     /// </remarks>
     /// <typeparam name="TWork">The type of the work. Each leadership gets a new object, in its own scope.</typeparam>
     public LeaderElectionBuilder RunWhileLeader<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWork>()
@@ -46,6 +47,26 @@ public sealed partial class LeaderElectionBuilder
     public LeaderElectionBuilder ObserveOnly()
     {
         Unbuilt.ObservesOnly = true;
+        return this;
+    }
+
+    /// <summary>
+    /// Lets a host without work lead again after the election's work was removed for good. Otherwise, once a host with work has taken
+    /// part, the others wait for one. You can remove the call when such a host has led.
+    /// </summary>
+    public LeaderElectionBuilder LeadWithoutWork()
+    {
+        Unbuilt.LeadsWithoutWork = true;
+        return this;
+    }
+
+    /// <summary>
+    /// Stops the host with exit code 1 when its leadership ends, for work that can start only once in a process. That includes a
+    /// failure of the work and a handover, so something must restart the process. It does not apply to jobs or groups.
+    /// </summary>
+    public LeaderElectionBuilder StopHostOnLoss()
+    {
+        Unbuilt.StopsHostOnLoss = true;
         return this;
     }
 

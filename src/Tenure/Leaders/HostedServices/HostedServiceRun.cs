@@ -6,7 +6,8 @@ namespace Tenure;
 /// Calls a hosted service as a host does, for one leadership. The disposal stops it, because a stop may wait for the token that
 /// the start got, and must not delay the report of a failure.
 /// </summary>
-internal sealed class HostedServiceRun(IHostedService service, HostedServiceOrder order, TimeSpan drainTimeout) : IAsyncDisposable
+internal sealed class HostedServiceRun(IHostedService service, HostedServiceOrder order, TimeSpan drainTimeout, IEndPolicy? policy)
+    : IAsyncDisposable
 {
     private readonly IHostedLifecycleService? _lifecycle = service as IHostedLifecycleService;
     private Task _running = Task.CompletedTask;
@@ -31,6 +32,14 @@ internal sealed class HostedServiceRun(IHostedService service, HostedServiceOrde
         // The disposal must not throw the same exception again.
         if (_running.IsCompleted) await Interlocked.Exchange(ref _running, Task.CompletedTask);
         await elapsed;
+    }
+
+    /// <summary>Ends only with an exception. A service that returns is reported, and not stopped: it may work on in callbacks.</summary>
+    public async Task WaitForEndAsync(CancellationToken lost)
+    {
+        await _running.WaitAsync(lost).SuppressThrowing();
+        if (service is BackgroundService { ExecuteTask.IsCompletedSuccessfully: true }) policy?.OnReturned(service.GetType().DisplayName());
+        await WaitAsync(Timeout.InfiniteTimeSpan, lost);
     }
 
     public async ValueTask DisposeAsync()

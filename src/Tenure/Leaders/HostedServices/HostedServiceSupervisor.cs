@@ -36,12 +36,12 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
             await ReportEndAsync(run, isProblem: HasOwnLifecycle(run.Service), lost);
         }
 
-        await run.WaitAsync(Timeout.InfiniteTimeSpan, lost);
+        await run.WaitForEndAsync(lost);
 
         HostedServiceRun CreateRun(IHostedService service)
         {
             scope.Run?.ThrowIfGivenUp();
-            HostedServiceRun created = new(service, order, hosted.Election.Options.DrainTimeout);
+            HostedServiceRun created = new(service, order, hosted.Election.Options.DrainTimeout, scope.Run?.EndPolicy);
             scope.Own(created);
             return created;
         }
@@ -70,7 +70,7 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
     {
         string problem = $"{Name} has ended at once, although it ran until the end of an earlier leadership. If its stop closes a "
             + "queue or a singleton that it uses, renew that in StartAsync, or add CreatePerLeadership for it";
-        if (isProblem) await ReportDuringAsync(problem, () => run.WaitAsync(Timeout.InfiniteTimeSpan, lost));
+        if (isProblem) await ReportDuringAsync(problem, () => run.WaitForEndAsync(lost));
         else hosted.Logger.ServiceDidNotRestart(hosted.Name, problem);
     }
 
@@ -98,7 +98,7 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
             // What cannot start twice often cannot stop twice either.
             await idle.DisposeAsync().AsTask().SuppressThrowing();
             await replacement.StartAsync(lost);
-            await replacement.WaitAsync(Timeout.InfiniteTimeSpan, lost);
+            await replacement.WaitForEndAsync(lost);
         });
 
     /// <summary>A failure lets another replica lead.</summary>

@@ -25,6 +25,9 @@ internal sealed class HostedElection(Registration registration, IServiceProvider
     /// <summary>The host's logger. A candidate that the application has registered may have another one, or none.</summary>
     public ILogger Logger { get; } = services.GetRequiredService<ILogger<LeaderElection>>();
 
+    /// <summary>Whether the host has had the only leadership that it may have.</summary>
+    public bool HasLedOnce { get; set; }
+
     /// <summary>Creates the scopes of the works.</summary>
     public WorkServices WorkServices { get; } = new(registration, services);
 

@@ -25,6 +25,12 @@ internal sealed class Registration(string name)
     /// <summary>Whether the host never campaigns by itself.</summary>
     public bool ObservesOnly { get; set; }
 
+    /// <summary>Whether the host leads without work, although others have taken part with work.</summary>
+    public bool LeadsWithoutWork { get; set; }
+
+    /// <summary>Whether the end of its first leadership stops the host.</summary>
+    public bool StopsHostOnLoss { get; set; }
+
     /// <summary>The hosted service that runs the workload. A test may have removed it from the services.</summary>
     public ServiceDescriptor? Service { get; set; }
 

@@ -10,6 +10,11 @@ internal interface IEndPolicy
     /// <remarks>The run returns the same object later, unless the disposal fails after work that has not failed.</remarks>
     Task OnEndedAsync(WorkOutcome outcome);
 
+    /// <summary>A hosted service has returned. Its run goes on, because a host would not stop it either. It must not block.</summary>
+    void OnReturned(string? service)
+    {
+    }
+
     /// <summary>Gives up work whose constructor hangs. After false, its leadership ends as by a watchdog. It must not block.</summary>
     bool TryGiveUp(string error) => false;
 }
