@@ -84,6 +84,7 @@ public sealed class OutboxPageTests : IDisposable
                 foreach (OutboxMessage message in await pending.Take(100).ToListAsync(stoppingToken))
                 {
                     stoppingToken.ThrowIfCancellationRequested();
+                    Leadership.Current!.ThrowIfExpired();
                     await broker.PublishAsync(message.Id, message.Body, stoppingToken);
                     message.IsSent = true;
                     await db.SaveChangesAsync(stoppingToken);

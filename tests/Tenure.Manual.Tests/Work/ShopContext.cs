@@ -14,6 +14,9 @@ public sealed class ShopContext(DbContextOptions<ShopContext> options) : DbConte
 
 public sealed record Cart(long Id, DateTime Expires = default, string Tenant = "", bool IsAbandoned = false);
 
-public sealed record Invoice(long Id = 0, string Tenant = "");
+public sealed record Invoice(long Id = 0, string Tenant = "")
+{
+    public bool IsPaid { get; set; }
+}
 
 public sealed record Customer(string Id);
