@@ -77,7 +77,8 @@ internal sealed class TurnWorld
         _leader = winner;
         _token++;
         _changed = _now;
-        winner.FailedAt = MonotonicTime.LongAgo;
+        // A replica whose turn has come stays an ordinary candidate, also if another one wins.
+        foreach (Replica other in _replicas.Where(other => other.CampaignsSince != MonotonicTime.Never)) other.FailedAt = MonotonicTime.LongAgo;
         _end = _now + _random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(_random.Next() % 4 == 0 ? 120 : 5));
     }
 

@@ -39,13 +39,15 @@ public sealed class LocalHandoverTests : IDisposable
     [Fact]
     public async Task A_former_leader_does_not_wait_for_a_successor_that_has_come_and_gone()
     {
-        using LeaderElection election = LeaderElection.CreateLocal(
-            Election, new LocalOptions { Directory = _temp["elections"] }, new() { LeaseDuration = TimeSpan.FromHours(1) });
+        LocalOptions local = new() { Directory = _temp["elections"] };
+        using LeaderElection election = LeaderElection.CreateLocal(Election, local, new(), new TimeWithoutTimers());
+        using LeaderElection other = LeaderElection.CreateLocal(Election, local);
         Leadership former = await election.CampaignAsync();
+        former.GaveUp = Protocols.Leases.GiveUp.SteppedDown;
         await former.DisposeAsync();
-        await (await election.CampaignAsync()).DisposeAsync();
+        await (await other.CampaignAsync()).DisposeAsync();
 
-        await Should.NotThrowAsync(Succession.WaitForSuccessorAsync(election, former.Token.Number, default).WaitAsync(Eventually.Deadline));
+        await Should.NotThrowAsync(election.Succession.WaitForTurnAsync(default).AsTask().WaitAsync(Eventually.Deadline));
     }
 
     [Fact]
