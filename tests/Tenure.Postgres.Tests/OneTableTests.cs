@@ -15,7 +15,7 @@ public sealed class OneTableTests(SharedPostgres shared) : PostgresTestBase(shar
         IHost[] hosts = [Build(log), Build(log)];
 
         await Task.WhenAll(hosts.Select(host => host.StartAsync()));
-        await log.WaitForAsync(nameof(LogMessages.Waiting));
+        await log.WaitForAsync("Waiting");
         await Task.WhenAll(hosts.Select(host => host.StopAsync()));
 
         await Should.ThrowAsync<Exception>(() => SqlAsync("SELECT * FROM lonely_end"));
@@ -39,7 +39,8 @@ public sealed class OneTableTests(SharedPostgres shared) : PostgresTestBase(shar
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(log);
         builder.Services.AddLeaderElection(Election, Sturdy)
-            .UsePostgres(postgres => (postgres.ConnectionString, postgres.Table, postgres.CreateTable) = (ConnectionString, "lonely", false))
+            .UsePostgres(postgres =>
+                (postgres.ConnectionString, postgres.Table, postgres.CreateTable) = (ConnectionString, "lonely", false))
             .RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
         return Own(builder.Build());
     }

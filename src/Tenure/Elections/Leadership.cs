@@ -85,13 +85,13 @@ public sealed partial class Leadership : IAsyncDisposable
     /// Throws unless the lease holds by the clock. Call it directly before each effect that no fence protects, such as a mail or a
     /// payment. After a pause of the process, your code can run before its cancellation token is cancelled, but this call already throws.
     /// </summary>
-    /// <remarks>A pause can still begin after the call. During a handover or a shutdown, the lease holds until the work has ended.</remarks>
+    /// <remarks>A pause can still begin after the call. During a handover or a shutdown, the lease still holds.</remarks>
     /// <exception cref="FenceRefusedException">The lease has expired, or was taken away or released.</exception>
     public void ThrowIfExpired()
     {
         if (Remaining > TimeSpan.Zero) return;
-        throw new FenceRefusedException(
-            FenceProblem.LeaseEnded, Token, new FenceStatus(Token.Scope, null), $"The leadership {Token} is over. Let this error end the work.");
+        string message = $"The leadership {Token} is over. Let this error end the work.";
+        throw new FenceRefusedException(FenceProblem.LeaseEnded, Token, new FenceStatus(Token.Scope, null), message);
     }
 
     /// <summary>

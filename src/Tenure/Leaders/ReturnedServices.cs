@@ -47,6 +47,6 @@ internal sealed class ReturnedServices(LeaderElection election, Leadership leade
     private async Task HandOverAsync()
     {
         if (!await election.Reserves.WaitForWorkerAsync(ifUnknown: !election.Succession.HasFinished, leadership.Lost)) return;
-        leadership.HandOver(new EndCause("resigned") { LogEnd = log => log.FinishedLeaderHandsOver(election.Name, leadership.Token.Number) });
+        leadership.HandOver(new("resigned") { LogEnd = log => log.FinishedLeaderHandsOver(election.Name, leadership.Token.Number) });
     }
 }

@@ -36,7 +36,8 @@ public sealed class SickReplicaTrials(ITestOutputHelper output)
                 trial => RunAsync(settings with { Name = $"{way}-{trial}".ToLowerInvariant() }, source, new Trial(way), trial)));
             double[] times = [.. results.Select(result => result.Seconds).Order()];
             int again = results.Count(result => result.IsSame);
-            output.WriteLine($"{row.Backend,-10} {way,-13} again {again} of {Trials}; median {times[Trials / 2]:0.00} s, worst {times[^1]:0.00} s");
+            output.WriteLine(
+                $"{row.Backend,-10} {way,-13} again {again} of {Trials}; median {times[Trials / 2]:0.00} s, worst {times[^1]:0.00} s");
             again.ShouldBe(0);
         }
     }

@@ -43,7 +43,8 @@ internal sealed class TurnWorld
 
             TimeSpan vacancy = _leader is null ? _now - _changed : TimeSpan.Zero;
             vacancy.ShouldBeLessThanOrEqualTo(Turn.MaxWait + _poll + (2 * MaxLatency), "nobody waits for longer than a minute");
-            if (_replicas.Any(IsSoundAndWaiting)) vacancy.ShouldBeLessThanOrEqualTo(_poll + (2 * MaxLatency), "a sound replica is not delayed");
+            if (_replicas.Any(IsSoundAndWaiting))
+                vacancy.ShouldBeLessThanOrEqualTo(_poll + (2 * MaxLatency), "a sound replica is not delayed");
         }
     }
 
@@ -59,7 +60,8 @@ internal sealed class TurnWorld
         {
             replica.NextPoll = _now + _poll;
             if (replica.CampaignsSince == MonotonicTime.Never) replica.Turn.Saw(isHeld: _leader is not null, _token, _now);
-            else if (_leader is null) replica.Takes = MonotonicTime.Earlier(replica.Takes, _now + _random.Between(TimeSpan.Zero, MaxLatency));
+            else if (_leader is null)
+                replica.Takes = MonotonicTime.Earlier(replica.Takes, _now + _random.Between(TimeSpan.Zero, MaxLatency));
         }
 
         if (_now < replica.Takes) return;
@@ -78,7 +80,8 @@ internal sealed class TurnWorld
         _token++;
         _changed = _now;
         // A replica whose turn has come stays an ordinary candidate, also if another one wins.
-        foreach (Replica other in _replicas.Where(other => other.CampaignsSince != MonotonicTime.Never)) other.FailedAt = MonotonicTime.LongAgo;
+        foreach (Replica other in _replicas.Where(other => other.CampaignsSince != MonotonicTime.Never))
+            other.FailedAt = MonotonicTime.LongAgo;
         _end = _now + _random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(_random.Next() % 4 == 0 ? 120 : 5));
     }
 

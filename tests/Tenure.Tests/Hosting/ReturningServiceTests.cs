@@ -106,7 +106,8 @@ public sealed class ReturningServiceTests : Replicas
         for (int renewals = 0; renewals < 5; renewals++)
         {
             TimeSpan remaining = leadership.Remaining;
-            await Eventually.IsTrueAsync("a renewal", () => leadership.LossReason is not null || remaining < (remaining = leadership.Remaining));
+            await Eventually.IsTrueAsync(
+                "a renewal", () => leadership.LossReason is not null || remaining < (remaining = leadership.Remaining));
         }
 
         leadership.LossReason.ShouldBeNull();

@@ -50,7 +50,8 @@ public sealed class SickReplicaTests : Replicas
     public async Task Alone_it_pauses_longer_each_time_and_stays_degraded()
     {
         _sickens.SetResult();
-        IHost sick = await StartAsync("sick", election => Sick(election, "throws").Configure(options => options.RetryDelay = TimeSpan.FromSeconds(1)));
+        IHost sick = await StartAsync(
+            "sick", election => Sick(election, "throws").Configure(options => options.RetryDelay = TimeSpan.FromSeconds(1)));
 
         await Eventually.IsTrueAsync("it has failed twice", () => Log.TextsOf(nameof(LogMessages.GoesLast)).Length == 2);
 
