@@ -144,8 +144,8 @@ public sealed partial class Leadership : IAsyncDisposable
     /// <summary>Why another candidate should lead next. The first reason counts, because it may cause the others.</summary>
     internal GiveUp? GaveUp { get; set; }
 
-    /// <summary>How long a leadership that has ended made progress.</summary>
-    internal TimeSpan Worked => _ended - _began - _stalled;
+    /// <summary>How long the leadership has made progress.</summary>
+    internal TimeSpan Worked => _clock.Now - _began - SinceEnd - _stalled;
 
     /// <summary>Set it before the leadership ends.</summary>
     internal EndCause? Cause { get; set; }

@@ -1,4 +1,5 @@
 using Tenure.Groups;
+using Tenure.Protocols.Leases;
 
 namespace Tenure;
 
@@ -31,7 +32,7 @@ internal static class CampaignLoop
 
         async Task<Leadership> CampaignAsync()
         {
-            if (hosted.HasLedOnce) await election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stoppingToken);
+            if (hosted.OnlyToken is not null) await election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stoppingToken);
             election.Monitor.LeaderPolled += LogOnce;
             try
             {
@@ -83,10 +84,10 @@ internal static class CampaignLoop
 
             await leadership.ResignAsync(CancellationToken.None);
 
-            // The pause follows a loss. Otherwise a candidate that keeps winning and losing would flood the service with
-            // requests, and others would hand over to it in vain. A candidate that has handed over comes back at once if
-            // the other one fails. One that has given up waits for its turn in its next campaign.
-            if (leadership.LossReason == LossReason.HandedOver || leadership.GaveUp is not null) backoff.Reset();
+            // The pause follows a loss or a refused token. Otherwise candidates that keep winning and losing would flood the
+            // service with requests, and others would hand over to them in vain. A candidate that has handed over comes back
+            // at once if the other one fails. One that has failed waits for its turn in its next campaign.
+            if (leadership.LossReason == LossReason.HandedOver || leadership.GaveUp == GiveUp.Failed) backoff.Reset();
             await backoff.PauseAsync(stoppingToken);
         }
     }

@@ -20,6 +20,7 @@ internal sealed class LeaderWorkload(IReadOnlyList<LeaderWork> works) : IWorkloa
             return election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stopping);
         }
 
+        if (hosted.OnlyToken is not null) SingleLeadership.StopHost(hosted);
         bool hasWork = election.Reserves.IsWorker = Works.Any(work => !work.OnlyServesRequests);
         if (Works.Any(work => work is HostedServiceWork)) election.Reserves.Id ??= election.Runtime.NewGuid().ToString("N");
         ReserveCampaign? reserve = hasWork ? null : new(election, servesRequests: Works.Count > 0, hosted.Registration.LeadsWithoutWork);
@@ -27,7 +28,7 @@ internal sealed class LeaderWorkload(IReadOnlyList<LeaderWork> works) : IWorkloa
 
         Task LeadAsync(Leadership leadership)
         {
-            if (hosted.Registration.StopsHostOnLoss) SingleLeadership.StopHostAfter(hosted, leadership);
+            if (hosted.Registration.StopsHostOnLoss) SingleLeadership.Begin(hosted, leadership, stopping);
             return Works.Count > 0
                 ? new LeadershipRun(hosted, leadership, Works, stopping).RunAsync()
                 : election.Runtime.WaitForCancellationAsync(leadership.Lost, stopping);

@@ -11,7 +11,8 @@ internal sealed class LeadershipRun(
     private readonly LeaderPolicy _policy =
         new(hosted.Election, leadership, hosted.Logger, stopping) { Drains = works.Any(work => work.Drains) };
 
-    private readonly ReturnedServices _returned = new(hosted.Election, leadership, works.Count(work => !work.OnlyServesRequests));
+    private readonly ReturnedServices _returned =
+        new(hosted.Election, leadership, works.Count(work => !work.OnlyServesRequests), hosted.Registration.StopsHostOnLoss);
 
     private long TokenNumber => leadership.Token.Number;
 

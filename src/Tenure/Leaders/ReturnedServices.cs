@@ -7,7 +7,8 @@ namespace Tenure;
 /// gone on. So once no work runs here, the leader hands over to a replica whose service has not returned: see docs/dev/adr/0106.
 /// </summary>
 /// <param name="works">How many works the leadership runs, without its endpoints.</param>
-internal sealed class ReturnedServices(LeaderElection election, Leadership leadership, int works) : IDisposable
+/// <param name="restarts">Whether a handover stops the host.</param>
+internal sealed class ReturnedServices(LeaderElection election, Leadership leadership, int works, bool restarts) : IDisposable
 {
     private readonly Lock _gate = new();
     private int _running = works;
@@ -31,6 +32,8 @@ internal sealed class ReturnedServices(LeaderElection election, Leadership leade
             if (_running > 0 || _returned == 0) return;
         }
 
+        // A new process does not know that its service has returned, so one that always returns soon would restart all in turn.
+        if (restarts && leadership.Worked < Turn.SoundLeadership) return;
         leadership.GaveUp ??= GiveUp.Finished;
         _ = election.Runtime.Run(HandOverAsync);
     }

@@ -86,6 +86,20 @@ public sealed class ReturningServiceTests : Replicas
     }
 
     [Fact]
+    public async Task A_host_that_would_restart_keeps_a_service_that_returns_soon()
+    {
+        IHost a = await StartServiceAsync("a", election => election.StopHostOnLoss());
+        await LeadsAsync(a);
+        await StartServiceAsync("b");
+        await WaitersAreAsync(a, 1);
+
+        _script.Returns.Release();
+
+        await a.BecomesAsync(HealthStatus.Degraded, Problem);
+        await KeepsLeadershipAsync(a);
+    }
+
+    [Fact]
     public async Task A_return_after_the_cancellation_is_no_problem()
     {
         IHost a = await StartServiceAsync("a");

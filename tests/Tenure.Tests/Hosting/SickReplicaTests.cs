@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
@@ -57,6 +58,28 @@ public sealed class SickReplicaTests : Replicas
 
         Log.TextsOf(nameof(LogMessages.GoesLast)).Select(text => text[^10..]).ShouldBe(["02.1000000", "04.2000000"]);
         await sick.BecomesAsync(HealthStatus.Degraded, "the work failed");
+    }
+
+    /// <summary>After a restore of the backend, the fence refuses each replica, and each sees a successor at once.</summary>
+    [Fact]
+    public async Task Replicas_whose_tokens_are_refused_take_turns_ever_more_slowly()
+    {
+        ConcurrentQueue<long> starts = [];
+        foreach (string name in (string[])["a", "b"])
+        {
+            await StartAsync(name, election => election
+                .Configure(options => options.RetryDelay = TimeSpan.FromSeconds(5))
+                .RunWhileLeader((leadership, _) =>
+                {
+                    starts.Enqueue(Stopwatch.GetTimestamp());
+                    throw new FenceRefusedException(FenceProblem.StaleToken, leadership.Token, new FenceStatus("work", null));
+                }));
+        }
+
+        await Eventually.IsTrueAsync("both have been refused often", () => starts.Count > 13);
+
+        // One of them has had seven turns, and its pauses are at least half of 50 ms, 100 ms and so on.
+        Stopwatch.GetElapsedTime(starts.First(), starts.ElementAt(13)).ShouldBeGreaterThan(TimeSpan.FromMilliseconds(1500));
     }
 
     [Fact]

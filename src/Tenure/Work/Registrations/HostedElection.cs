@@ -25,8 +25,8 @@ internal sealed class HostedElection(Registration registration, IServiceProvider
     /// <summary>The host's logger. A candidate that the application has registered may have another one, or none.</summary>
     public ILogger Logger { get; } = services.GetRequiredService<ILogger<LeaderElection>>();
 
-    /// <summary>Whether the host has had the only leadership that it may have.</summary>
-    public bool HasLedOnce { get; set; }
+    /// <summary>The token of the only leadership that the host may have; null before that, and if it may have more.</summary>
+    public long? OnlyToken { get; set; }
 
     /// <summary>Creates the scopes of the works.</summary>
     public WorkServices WorkServices { get; } = new(registration, services);
