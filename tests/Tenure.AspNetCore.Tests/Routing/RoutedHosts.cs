@@ -29,6 +29,9 @@ public abstract class RoutedHosts : IAsyncLifetime
     /// <summary>Whether the hosts serve leader-only endpoints instead of those of owners.</summary>
     protected bool HasLeader { get; set; }
 
+    /// <summary>Whether a host without work would follow a leader within seconds.</summary>
+    protected bool NoticesVacancy { get; set; }
+
     /// <summary>With TLS, the hosts forward over HTTP/2.</summary>
     protected bool HasTls { get; set; }
 
@@ -145,12 +148,12 @@ public abstract class RoutedHosts : IAsyncLifetime
         {
             options.CandidateId = setup.Name;
             options.Address = address;
-            options.LeaseDuration = TimeSpan.FromHours(1);
+            options.LeaseDuration = TimeSpan.FromHours(NoticesVacancy ? 0.01 : 1);
             options.RetryDelay = TimeSpan.FromMilliseconds(20);
             options.DrainTimeout = setup.DrainTimeout ?? options.DrainTimeout;
             options.Preference = setup.Preference;
         });
-        election.UseRecords((_, name) => Open(name), records => records.PollInterval = TimeSpan.FromMinutes(5));
+        election.UseRecords((_, name) => Open(name), records => records.PollInterval = TimeSpan.FromSeconds(NoticesVacancy ? 0.1 : 300));
         if (HasLeader)
         {
             election.ServeLeaderEndpoints(Configure);

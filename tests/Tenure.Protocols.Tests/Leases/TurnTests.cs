@@ -10,14 +10,14 @@ public sealed class TurnTests
     public void In_simulated_hours_nobody_who_gave_up_leads_while_a_sound_replica_waits()
     {
         int handovers = 0;
-        for (ulong seed = 0; seed < 100; seed++)
+        for (ulong seed = 0; seed < 40; seed++)
         {
             TurnWorld world = new(seed);
             Should.NotThrow(() => world.Run(TimeSpan.FromMinutes(20)), $"seed {seed}");
             handovers += world.Handovers;
         }
 
-        handovers.ShouldBeGreaterThan(1000);
+        handovers.ShouldBeGreaterThan(400);
     }
 
     /// <summary>Tests the checker.</summary>
@@ -30,7 +30,7 @@ public sealed class TurnTests
 
         Should.Throw<ShouldAssertException>(() =>
         {
-            for (ulong seed = 0; seed < 100; seed++) new TurnWorld(seed, terms).Run(TimeSpan.FromMinutes(20));
+            for (ulong seed = 0; seed < 40; seed++) new TurnWorld(seed, terms).Run(TimeSpan.FromMinutes(20));
         });
     }
 

@@ -56,9 +56,13 @@ internal sealed class TurnWorld
     {
         bool isDue = replica.CampaignsSince == MonotonicTime.Never && replica.Turn.Due <= _now;
         if (isDue) replica.CampaignsSince = _now;
+
+        // A leader that has come since its last poll was not waiting from the start of the vacancy, and it cannot know of that one.
+        if (isDue && replica.SeenToken != _token) replica.FailedAt = MonotonicTime.LongAgo;
         if (isDue || _now >= replica.NextPoll)
         {
             replica.NextPoll = _now + _poll;
+            replica.SeenToken = _token;
             if (replica.CampaignsSince == MonotonicTime.Never) replica.Turn.Saw(isHeld: _leader is not null, _token, _now);
             else if (_leader is null)
                 replica.Takes = MonotonicTime.Earlier(replica.Takes, _now + _random.Between(TimeSpan.Zero, MaxLatency));
@@ -93,6 +97,7 @@ internal sealed class TurnWorld
         if (reason == GiveUp.Failed) leader.FailedAt = _now;
         leader.CampaignsSince = MonotonicTime.Never;
         leader.NextPoll = _now;
+        leader.SeenToken = _token;
         _gaveUp = reason is null ? null : leader;
         _leader = null;
         _changed = _now;
@@ -105,6 +110,8 @@ internal sealed class TurnWorld
         public MonotonicTime CampaignsSince { get; set; } = MonotonicTime.Never;
 
         public MonotonicTime FailedAt { get; set; } = MonotonicTime.LongAgo;
+
+        public long SeenToken { get; set; }
 
         public MonotonicTime NextPoll { get; set; }
 
