@@ -43,7 +43,7 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
         LeaderEndpointOptions options = AddRouter(builder, nameof(ServeOwnerEndpoints), configure);
         builder.Services.AddSingleton(provider => new OwnerRoute(
             provider.GetRequiredKeyedService<PartitionGroup>(name), IsGateway(builder), options.DrainLimit));
-        builder.Services.AddOptions<LeaderEndpointOptions>(name).ValidateOnStart().Configure<IServiceProvider>((_, provider) =>
+        EarlyChecks.AddTo(builder.Services, provider =>
         {
             if (GroupProblem(provider, builder.Registration) is { } problem)
                 throw new BrokenOptionsException(name, typeof(LeaderEndpointOptions), [$"Group '{name}': {problem}"]);

@@ -33,7 +33,11 @@ public static partial class TenureServiceCollectionExtensions
         LeaderElectionBuilder builder = new(services, Registration.AddTo(services, name));
         services.AddLogging().AddTenureDiagnostics();
         ApplicationClients.AddTo(services);
-        EarlyChecks.AddTo(services);
+        EarlyChecks.AddTo(services, provider =>
+        {
+            // The creation of a candidate refuses a missing backend. Without work, that would first happen in a request.
+            if (RegistrationIn(provider).Connect is null && !DocumentTool.IsRunning) provider.GetKeyedService<ILeaderElection>(name);
+        });
         // A real service measures leases by a real clock, so the container's clock, which may be a fake, must not.
         services.TryAddSingleton(_ => ElectionRuntime.Of(time: null));
         builder.AddOptions(configure);

@@ -18,6 +18,55 @@ public sealed class AsyncValidationTests
         await host.BecomesAsync(HealthStatus.Healthy, "leads with token");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_election_may_take_its_options_from_them_in_any_order(bool isElectionFirst)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        if (!isElectionFirst) builder.Services.AddOptions<MailOptions>().Validate(IsReachableAsync).ValidateOnStart();
+        DrainAsLongAsMail(builder.Services.AddLeaderElection("work").UseInMemory());
+        if (isElectionFirst) builder.Services.AddOptions<MailOptions>().Validate(IsReachableAsync).ValidateOnStart();
+        using IHost host = builder.Build();
+
+        await host.StartAsync();
+
+        host.Get<IOptions<HostOptions>>().Value.ShutdownTimeout.ShouldBe(TimeSpan.FromSeconds(65));
+        await Eventually.IsTrueAsync("it leads", () => host.Get<ILeaderStatus>().IsLeader);
+    }
+
+    [Fact]
+    public async Task Their_failure_is_the_only_error_although_an_election_reads_them()
+    {
+        using IHost host = TestHost.Build(election => DrainAsLongAsMail(election)
+            .AddOptions<MailOptions>().Configure(mail => mail.Server = "other").Validate(IsReachableAsync, "down").ValidateOnStart());
+
+        (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldBe("down");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_options_of_an_election_may_have_such_a_validator(bool isValid)
+    {
+        using IHost host = TestHost.Build(election => election.RunWhileLeader(TestHost.IdleAsync).Services
+            .AddOptions<LeaderElectionOptions>("work").Validate(IsValidAsync, "refused"));
+
+        (await Record.ExceptionAsync(() => host.StartAsync()))?.Message.ShouldBe(isValid ? null : "refused");
+
+        host.Get<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested.ShouldBe(isValid);
+
+        async Task<bool> IsValidAsync(LeaderElectionOptions options, CancellationToken cancellationToken)
+        {
+            await Task.Yield();
+            return isValid;
+        }
+    }
+
+    private static IServiceCollection DrainAsLongAsMail(LeaderElectionBuilder election) => election.RunWhileLeader(TestHost.IdleAsync)
+        .Services.AddOptions<LeaderElectionOptions>("work")
+        .Configure<IOptionsMonitor<MailOptions>>((options, mail) => options.DrainTimeout = mail.CurrentValue.Timeout).Services;
+
     private static async Task<bool> IsReachableAsync(MailOptions options, CancellationToken cancellationToken)
     {
         await Task.Yield();
@@ -27,6 +76,8 @@ public sealed class AsyncValidationTests
     private sealed class MailOptions
     {
         public string Server { get; set; } = "mail";
+
+        public TimeSpan Timeout { get; } = TimeSpan.FromMinutes(1);
     }
 
     private sealed class Mailer : BackgroundService

@@ -150,8 +150,7 @@ public sealed partial class LeaderElectionBuilder
         Unbuilt.Workload = workload;
         if (_hasWorkload) return this;
         _hasWorkload = true;
-        Services.AddOptions<HostOptions>().PostConfigure<IOptionsMonitor<LeaderElectionOptions>>(
-            (host, elections) => GiveTimeToDrain(host, elections, Name));
+        EarlyChecks.AddTo(Services, GiveTimeToDrain);
         return this;
     }
 
@@ -167,28 +166,22 @@ public sealed partial class LeaderElectionBuilder
         }
 
         Services.Add(Registration.Service = ServiceDescriptor.Singleton<IHostedService>(provider =>
-            provider.GetRequiredService<DecoratorCheck>().Watch(new(provider.GetRequiredKeyedService<HostedElection>(Name)))));
+        {
+            provider.GetRequiredService<EarlyChecks>().ThrowIfApplicationRefusesOptions();
+            return provider.GetRequiredService<DecoratorCheck>().Watch(new(provider.GetRequiredKeyedService<HostedElection>(Name)));
+        }));
         return this;
     }
 
     /// <summary>
     /// Extends the host's default shutdown timeout. The host then waits as long as the work may take to end, and for
     /// the release of the lease. One such time is enough, because all elections end at the same time.
+    /// The host reads its options when it is built, which is too early to read the election's.
     /// </summary>
-    private static void GiveTimeToDrain(HostOptions host, IOptionsMonitor<LeaderElectionOptions> elections, string name)
+    private void GiveTimeToDrain(IServiceProvider provider)
     {
-        if (host.ShutdownTimeout < DefaultShutdownTimeout) return;
-        try
-        {
-            TimeSpan needed = elections.Get(name).DrainTimeout + ReleaseTakes;
-            if (host.ShutdownTimeout < needed) host.ShutdownTimeout = needed;
-        }
-        catch (OptionsValidationException)
-        {
-            // The host reports this error when it starts.
-        }
+        HostOptions host = provider.GetRequiredService<IOptions<HostOptions>>().Value;
+        TimeSpan needed = provider.OptionsOf<LeaderElectionOptions>(Name).DrainTimeout + ReleaseTakes;
+        if (host.ShutdownTimeout >= DefaultShutdownTimeout && host.ShutdownTimeout < needed) host.ShutdownTimeout = needed;
     }
-
-    /// <summary>Options without values. The host creates them at its startup, which runs the checks that configure them.</summary>
-    internal sealed class StartupCheck;
 }

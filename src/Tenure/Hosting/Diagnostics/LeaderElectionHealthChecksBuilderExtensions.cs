@@ -38,14 +38,10 @@ public static partial class LeaderElectionHealthChecksBuilderExtensions
     /// request of the health endpoint.
     /// </summary>
     internal static void RequireAtStartup<TService>(this IHealthChecksBuilder builder, string kind, string name) =>
-        builder.Services.AddIndexedOptions<LeaderElectionBuilder.StartupCheck>($"health of {name}").ValidateOnStart()
-            .Configure<IServiceProvider>((_, provider) =>
-            {
-                IServiceProviderIsKeyedService? services = provider.GetService<IServiceProviderIsKeyedService>();
-                if (services?.IsKeyedService(typeof(TService), name) == false)
-                    throw new BrokenOptionsException(
-                        name,
-                        typeof(LeaderElectionOptions),
-                        [$"A health check names the {kind} '{name}', which this host has not added."]);
-            });
+        EarlyChecks.AddTo(builder.Services, provider =>
+        {
+            if (provider.GetService<IServiceProviderIsKeyedService>()?.IsKeyedService(typeof(TService), name) == false)
+                throw new BrokenOptionsException(
+                    name, typeof(LeaderElectionOptions), [$"A health check names the {kind} '{name}', which this host has not added."]);
+        });
 }

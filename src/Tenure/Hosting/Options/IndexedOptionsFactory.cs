@@ -1,4 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
@@ -12,12 +14,15 @@ internal sealed class IndexedOptionsFactory<[DynamicallyAccessedMembers(PublicPa
     IEnumerable<IConfigureOptions<TOptions>> configure,
     IEnumerable<IPostConfigureOptions<TOptions>> postConfigure,
     IEnumerable<IValidateOptions<TOptions>> validate,
-    ApplicationOptionsFactories application) : IOptionsFactory<TOptions>
+    ApplicationOptionsFactories application,
+    IServiceProvider host) : IOptionsFactory<TOptions>
     where TOptions : class
 {
     private readonly Steps<IConfigureOptions<TOptions>> _configure = new(configure);
     private readonly Steps<IPostConfigureOptions<TOptions>> _postConfigure = new(postConfigure);
-    private readonly Steps<IValidateOptions<TOptions>> _validate = new(validate);
+    private readonly Steps<IValidateOptions<TOptions>> _validate =
+        new(validate.Select(step => step is IAsyncValidateOptions<TOptions> waiting ? new BlockingValidator(waiting, host) : step));
+
     private readonly IOptionsFactory<TOptions>? _ofApplication = application.Create<TOptions>();
 
     public TOptions Create(string name) => _ofApplication?.Create(name)
@@ -35,6 +40,16 @@ internal sealed class IndexedOptionsFactory<[DynamicallyAccessedMembers(PublicPa
         PostConfigureOptions<TOptions, IServiceProvider> named => named.Name,
         _ => null,
     };
+
+    /// <summary>The framework awaits a validator only in its own factory, and only once. Credentials are evaluated again later.</summary>
+    private sealed class BlockingValidator(IAsyncValidateOptions<TOptions> validator, IServiceProvider host) : IValidateOptions<TOptions>
+    {
+        public ValidateOptionsResult Validate(string? name, TOptions options)
+        {
+            CancellationToken stopping = host.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
+            return Task.Run(() => validator.ValidateAsync(name, options, stopping), stopping).GetAwaiter().GetResult();
+        }
+    }
 
     private sealed class Steps<TStep>(IEnumerable<TStep> steps)
         where TStep : class

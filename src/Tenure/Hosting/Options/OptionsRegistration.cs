@@ -26,8 +26,9 @@ internal static class OptionsRegistration
         var validator = ServiceDescriptor.Singleton<IValidateOptions<TOptions>, OptionsValidator<TOptions>>(provider =>
             CreateValidator<TOptions>(provider, election: null, (name, _) => problemsInHost?.Invoke(provider, name) ?? []));
         builder.Services.TryAddEnumerable(validator);
-        OptionsBuilder<TOptions> named = builder.Services.AddIndexedOptions<TOptions>(builder.Name).ValidateOnStart();
+        OptionsBuilder<TOptions> named = builder.Services.AddIndexedOptions<TOptions>(builder.Name);
         if (configure is not null) named.Configure(configure);
+        EarlyChecks.AddTo(builder.Services, provider => provider.OptionsOf<TOptions>(named.Name));
     }
 
     /// <summary>The framework's <c>AddOptions</c>, for a class of options that may have thousands of names.</summary>
@@ -61,11 +62,10 @@ internal static class OptionsRegistration
                 .Concat(builder.Registration.HasManyElections || builder.Registration.HasSiblings ? service.ProblemsIfShared() : [])));
         builder.Services.AddIndexedOptions<TOptions>(name).Configure(configure);
         // Reading the options validates them. A test that has moved the elections to memory may not have the settings.
-        builder.Services.AddIndexedOptions<LeaderElectionBuilder.StartupCheck>(name).ValidateOnStart()
-            .Configure<IServiceProvider>((_, provider) =>
-            {
-                if (provider.GetService<BackendOverride>() is null) provider.OptionsOf<TOptions>(name);
-            });
+        EarlyChecks.AddTo(builder.Services, provider =>
+        {
+            if (provider.GetService<BackendOverride>() is null) provider.OptionsOf<TOptions>(name);
+        });
         // A reloaded configuration must not move the siblings of a running candidate to another service.
         return builder.UseBuiltInBackend(
             (provider, context) => connect(provider, context, context.Family.Share(() => Evaluate(provider))),

@@ -13,10 +13,7 @@ internal sealed class DecoratorCheck(IServiceProvider host) : IAsyncStartupValid
 {
     private readonly ConcurrentQueue<WorkloadService> _created = [];
 
-    /// <summary>
-    /// Call it after a <c>ValidateOnStart</c>, so that all options are validated first. The check creates the hosted services, which
-    /// cannot read options with an asynchronous validator before that.
-    /// </summary>
+    /// <summary>Call it after <see cref="EarlyChecks.AddTo"/>, because the check creates the hosted services, which read options.</summary>
     public static void AddTo(IServiceCollection services) => services.AddSingleton<DecoratorCheck>()
         .AddSingleton<IAsyncStartupValidator>(provider => provider.GetRequiredService<DecoratorCheck>());
 
