@@ -9,23 +9,23 @@ namespace Tenure.Redis;
 /// </summary>
 internal static class MultiplexerOptions
 {
-    /// <summary>Returns null for a wrapper, and for a version of the client that stores them elsewhere.</summary>
-    public static ConfigurationOptions? CopyOf(IConnectionMultiplexer redis)
+    /// <summary>Returns a copy. That of a wrapper comes from its text, as it would if a later client stored them elsewhere.</summary>
+    public static ConfigurationOptions Of(IConnectionMultiplexer redis)
     {
         try
         {
-            return redis is ConnectionMultiplexer client ? RawConfig(client).Clone() : null;
+            return redis is ConnectionMultiplexer client ? RawConfig(client).Clone() : ConfigurationOptions.Parse(redis.Configuration);
         }
         catch (MissingMethodException)
         {
-            return null;
+            return ConfigurationOptions.Parse(redis.Configuration);
         }
     }
 
     /// <summary>The options of a second multiplexer for a short task, which fails if it cannot connect.</summary>
     public static ConfigurationOptions ForSecond(IConnectionMultiplexer redis)
     {
-        ConfigurationOptions options = CopyOf(redis) ?? ConfigurationOptions.Parse(redis.Configuration);
+        ConfigurationOptions options = Of(redis);
         options.AbortOnConnectFail = true;
         options.AsyncTimeout = 30_000;
         return options;

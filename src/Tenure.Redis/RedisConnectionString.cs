@@ -62,6 +62,7 @@ internal static class RedisConnectionString
         foreach (string server in servers.Order(StringComparer.Ordinal)) yield return server;
         if (options.ServiceName is { Length: > 0 } service) yield return $"service {service}";
         yield return $"database {options.DefaultDatabase ?? 0}";
+        if ((string?)options.KeyPrefix is { Length: > 0 } prefix) yield return $"prefix {prefix}";
     }
 
     private static ConfigurationOptions ParseKeywords(string text)

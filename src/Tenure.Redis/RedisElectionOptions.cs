@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
 using StackExchange.Redis;
+using StackExchange.Redis.Availability;
 using Tenure.Redis;
 
 namespace Tenure;
@@ -80,7 +81,7 @@ public sealed class RedisElectionOptions : RecordElectionOptions, IServiceOption
 
     /// <summary>Opens the record with a given name. The options are valid.</summary>
     internal RedisRecord Open(RedisConnection connection, string name, bool ownsConnection = false) =>
-        new(connection, Database ?? -1, KeyPrefix + name, WaitIfMissing, ownsConnection) { Prefix = KeyPrefix };
+        new(connection, Database ?? connection.Database, KeyPrefix + name, WaitIfMissing, ownsConnection) { Prefix = KeyPrefix };
 
     private IEnumerable<string> ConnectionProblems()
     {
@@ -96,6 +97,7 @@ public sealed class RedisElectionOptions : RecordElectionOptions, IServiceOption
 
         if (Connection is not null && ConnectionString is not null)
             yield return $"set either {nameof(ConnectionString)} or {nameof(Connection)}, not both.";
+        if (Connection is IConnectionGroup) yield return ScriptGate.GroupProblem;
     }
 
     /// <summary>A section without keys must not select the container's multiplexer, which may reach another server.</summary>

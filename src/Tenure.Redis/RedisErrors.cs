@@ -10,7 +10,7 @@ internal static class RedisErrors
     private static readonly string[] Permanent =
     [
         "NOAUTH", "WRONGPASS", "NOPERM", "ACL failure", "The user executing the script", "unknown command",
-        "DB index is out of range", "The database does not exist", "has been disabled",
+        "DB index is out of range", "has been disabled",
     ];
 
     /// <summary>Whether the failure lasts until somebody changes the configuration or the key.</summary>

@@ -130,15 +130,15 @@ public sealed class RedisFence : IFence
         }
     }
 
-    /// <summary>Sends the whole script, because a restart or a failover empties the server's script cache.</summary>
+    /// <summary>
+    /// Sends the whole script, because a restart or a failover empties the server's script cache. A database of <c>WithRetry</c> must
+    /// not repeat it: the fence could refuse the second attempt after the first has written.
+    /// </summary>
     private Task<RedisResult> RunAsync(string script, RedisKey[] keys, RedisValue[] values, CancellationToken cancellationToken)
     {
         RedisKey[] all = [_key, .. keys];
-        return ScriptGate.RunAsync(
-            _database,
-            script,
-            text => _database.ScriptEvaluateAsync(text, all, values, CommandFlags.DemandMaster | CommandFlags.NoScriptCache),
-            cancellationToken);
+        const CommandFlags Flags = CommandFlags.DemandMaster | CommandFlags.NoScriptCache | CommandFlags.CommandRetryNever;
+        return ScriptGate.RunAsync(_database, script, text => _database.ScriptEvaluateAsync(text, all, values, Flags), cancellationToken);
     }
 
     private async Task<FenceStatus> InspectAsync(string script, RedisValue[] values, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using System.Text;
 using StackExchange.Redis;
 
 namespace Tenure.Redis;
@@ -36,6 +37,7 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
         """;
 
     private readonly RedisSubscription _changes = new(connection, RedisChannel.Literal(key));
+    private byte[]? _channel;
 
     public string Name => key;
 
@@ -54,10 +56,13 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
     public async Task<string?> TryWriteAsync(
         ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
     {
+        // As a typed argument, the channel would get its prefix from the client, but would need the key's slot in a cluster.
+        IConnectionMultiplexer redis = await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        _channel ??= [.. (byte[]?)MultiplexerOptions.Of(redis).ChannelPrefix ?? [], .. Encoding.UTF8.GetBytes(key)];
         // A counter would repeat its versions after the key was lost. The client may send the content after a
         // cancellation, so it gets a copy.
         string version = Guid.NewGuid().ToString("N");
-        object[] values = [expected is null ? "" : $"={expected}", version, content.ToArray(), _changes.Channel];
+        object[] values = [expected is null ? "" : $"={expected}", version, content.ToArray(), _channel];
         return (int)await RunAsync(Write, values, cancellationToken).ConfigureAwait(false) == 1 ? version : null;
     }
 
@@ -81,7 +86,9 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
     public async Task<IReadOnlyList<string?>> ListNamesAsync(string ending, CancellationToken cancellationToken)
     {
         IConnectionMultiplexer redis = await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
-        string pattern = $"{Escape(Prefix)}*{Escape(ending)}";
+        // The client adds its own prefix to the keys of a script, but not to a scan.
+        string prefix = (string?)MultiplexerOptions.Of(redis).KeyPrefix + Prefix;
+        string pattern = $"{Escape(prefix)}*{Escape(ending)}";
         List<string> names = [];
         foreach (IServer server in PrimariesOf(redis))
         {
@@ -89,7 +96,7 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
             await foreach (RedisKey found in keys.WithCancellation(cancellationToken).ConfigureAwait(false))
             {
                 // The client shows a key that is not UTF-8 in hexadecimal.
-                if (found.ToString().StartsWith(Prefix, StringComparison.Ordinal)) names.Add(found.ToString()[Prefix.Length..]);
+                if (found.ToString().StartsWith(prefix, StringComparison.Ordinal)) names.Add(found.ToString()[prefix.Length..]);
             }
         }
 
@@ -121,7 +128,7 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
 
     /// <summary>
     /// Sends the whole script each time, because a restart or a failover empties the server's script cache. The typed
-    /// arguments let the client find the key's slot and add its channel prefix.
+    /// key lets the client find its slot.
     /// </summary>
     private async Task<RedisResult> RunAsync(string script, object[] values, CancellationToken cancellationToken)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using StackExchange.Redis;
 
 namespace Tenure.Redis;
@@ -12,15 +11,11 @@ internal sealed class RedisSubscription(RedisConnection connection, RedisChannel
     /// <summary>Callers wait again after each change, which should cost no further commands.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
-
     private readonly Lock _gate = new();
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task<ISubscriber>? _subscribing;
     private (string? Version, Task? Changed) _lastRead;
     private int _waits;
-
-    public RedisChannel Channel => channel;
 
     /// <summary>Completes at the next message. Null until the server has confirmed the subscription.</summary>
     public Task? Next
@@ -77,21 +72,15 @@ internal sealed class RedisSubscription(RedisConnection connection, RedisChannel
     {
         IConnectionMultiplexer redis = await connection.OpenAsync(CancellationToken.None).ConfigureAwait(false);
         ISubscriber subscriber = redis.GetSubscriber();
-        for (long began = Stopwatch.GetTimestamp(); ; await Task.Delay(RetryDelay).ConfigureAwait(false))
+        try
         {
-            try
-            {
-                await subscriber.SubscribeAsync(channel, OnMessage).ConfigureAwait(false);
-                return subscriber;
-            }
-            catch (Exception exception)
-            {
-                Unsubscribe(subscriber); // The client keeps the handler, and would repeat the command for ever.
-
-                // Subscriptions have a second connection, and a multiplexer may count as connected before that one is open.
-                bool isConnecting = exception is RedisConnectionException && !RedisErrors.IsPermanent(exception) && redis.IsConnected;
-                if (!isConnecting || Stopwatch.GetElapsedTime(began).TotalMilliseconds >= redis.TimeoutMilliseconds) throw;
-            }
+            await subscriber.SubscribeAsync(channel, OnMessage).ConfigureAwait(false);
+            return subscriber;
+        }
+        catch
+        {
+            Unsubscribe(subscriber); // The client keeps the handler, and would repeat the command for ever.
+            throw;
         }
     }
 

@@ -1,4 +1,5 @@
 using StackExchange.Redis;
+using StackExchange.Redis.Availability;
 
 namespace Tenure.Redis;
 
@@ -8,7 +9,13 @@ namespace Tenure.Redis;
 /// </summary>
 internal static class ScriptGate
 {
+    public const string GroupProblem = "a connection group of ConnectGroupAsync lets each replica choose its own server, which allows "
+        + "two leaders and stale writes. Give Tenure a multiplexer of ConnectAsync, for the same primary on all replicas.";
+
     private const string Unprobed = "unprobed";
+
+    private const string RefuseOnReplica = "if not tostring(redis.pcall('INFO', 'replication')):find('role:master') then "
+        + "return redis.error_reply('READONLY The server is a replica.') end ";
 
     private static readonly Lock Gate = new();
 
@@ -31,16 +38,19 @@ internal static class ScriptGate
     /// <param name="script">A script with at least one key.</param>
     /// <param name="send">Sends a script's text with its arguments.</param>
     /// <param name="cancellationToken">Ends the wait. A probe continues, for the next call.</param>
-    /// <exception cref="NotSupportedException">The server has no atomic scripts, and the script has not run.</exception>
+    /// <exception cref="NotSupportedException">The server has no atomic scripts, or is one of a group. The script has not run.</exception>
     public static async Task<RedisResult> RunAsync(
         IDatabaseAsync database, string script, Func<string, Task<RedisResult>> send, CancellationToken cancellationToken)
     {
+        // The database shows a group even if the application has wrapped its multiplexer.
+        if (database.Multiplexer is IConnectionGroup) throw new NotSupportedException($"Redis: {GroupProblem}");
         try
         {
             while (true)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                RedisResult result = await send(Check + script).OrCancelAsync(cancellationToken).ConfigureAwait(false);
+                string text = Check + PlaceCheck(database) + script;
+                RedisResult result = await send(text).OrCancelAsync(cancellationToken).ConfigureAwait(false);
                 if (result.Length != 3 || (string?)result[0] != Unprobed) return result;
                 if (database is IBatch) throw new NotSupportedException("On Garnet, give the fence a database, not a batch.");
                 if ((string?)result[1] is not { Length: > 0 } process)
@@ -56,6 +66,14 @@ internal static class ScriptGate
             throw WrongFlags("has scripts disabled");
         }
     }
+
+    /// <summary>
+    /// The client ignores a failed SELECT, and runs the script in whatever database the connection has. And it sends a script to a
+    /// replica if it knows no primary, even with <c>DemandMaster</c>. Only the server knows whether it has been promoted since.
+    /// </summary>
+    private static string PlaceCheck(IDatabaseAsync database) =>
+        (database.Database > 0 ? $"if _VERSION == 'Lua 5.1' then redis.call('SELECT', {database.Database}) end " : "")
+        + (Array.TrueForAll(database.Multiplexer.GetServers(), server => server.IsReplica) ? RefuseOnReplica : "");
 
     /// <summary>Only a success is kept, because a node of a cluster may keep its id when it restarts with other flags.</summary>
     private static Task<bool> ProbeAsync(IConnectionMultiplexer redis, string process, RedisKey key)

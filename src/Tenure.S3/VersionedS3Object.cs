@@ -54,7 +54,8 @@ public sealed class VersionedS3Object : IVersionedObject, IListableStore
     /// <inheritdoc/>
     public async Task<string?> TryWriteAsync(ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
     {
-        Immediate.PutObjectRequest request = new();
+        // Other stores may reject the SDK's default checksum, or store its trailer as content. The signature covers the content too.
+        Immediate.PutObjectRequest request = new() { DisableDefaultChecksumValidation = _client.Config?.ServiceURL is not null };
         ConfigureWrite?.Invoke(request);
         request.BucketName = _bucket;
         request.Key = _key;

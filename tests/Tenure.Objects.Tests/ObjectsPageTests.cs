@@ -64,14 +64,7 @@ public sealed class ObjectsPageTests(Azurite azure, Minio minio)
     {
         using RecordingClient s3 = new(minio.Port);
 
-        VersionedS3Object may = new(s3, "reports", "may")
-        {
-            ConfigureWrite = request =>
-            {
-                request.DisablePayloadSigning = true;
-                request.DisableDefaultChecksumValidation = true;
-            },
-        };
+        VersionedS3Object may = new(s3, "reports", "may") { ConfigureWrite = request => request.DisablePayloadSigning = true };
 
         await may.TryWriteAsync(default, "version", default);
         (s3.Last!.DisablePayloadSigning, s3.Last.DisableDefaultChecksumValidation, s3.Last.IfMatch).ShouldBe((true, true, "version"));

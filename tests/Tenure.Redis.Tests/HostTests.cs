@@ -98,7 +98,7 @@ public sealed class HostTests(SharedDeployment shared) : RedisTestBase, IClassFi
         RedisServer server = await shared.RedisAsync();
         ServiceCollection services = new();
         foreach (string name in (string[])["a", "b"])
-            services.AddLeaderElection(name).UseRedis($"{server.Address},name=own,protocol=resp3");
+            services.AddLeaderElection(name).UseRedis($"{server.Address},name=own,$SUBSCRIBE=");
 
         await using (ServiceProvider provider = services.BuildServiceProvider())
         {

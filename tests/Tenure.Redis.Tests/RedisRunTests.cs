@@ -80,7 +80,7 @@ public sealed class RedisRunTests(SharedDeployment shared) : MixedVersionSuite, 
         right.Text.ShouldBe(
             $"nobody leads 'job' on redis at 127.0.0.1:{tls.Number}, database 2, key prefix 'shop:'", right.ErrorText);
         wrong.ErrorLines.ShouldHaveSingleItem().ShouldNotContain("hunter2");
-        wrong.ErrorText.ShouldContain("auth");
+        wrong.ErrorText.ShouldContain("WRONGPASS");
         untrusted.ErrorLines.ShouldHaveSingleItem().ShouldContain("certificate");
     }
 

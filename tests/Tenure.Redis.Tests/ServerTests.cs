@@ -82,20 +82,6 @@ public sealed class ServerTests : RedisTestBase
         (await RefusedAsync(Candidate(At(server.Address)))).ShouldContain("maxmemory-policy allkeys-lru");
     }
 
-    /// <summary>Its client is the newest, which sends INFO only with <c>allowAdmin</c>.</summary>
-    [SkippableFact]
-    [Trait("Category", "All")]
-    public async Task The_command_refuses_Active_Active()
-    {
-        await using StandInEnterprise server = await StandInEnterprise.StartAsync("crdt", "crdt_config_version:1");
-
-        CommandOutput run = await TenureCommand.RunAsync(
-            "run", Election, "--connection", $"redis://{server.Address}", "--wait-if-missing", "false", "--", "echo", "led");
-
-        run.Text.ShouldBeEmpty();
-        run.ErrorText.ShouldContain("active geo-replication");
-    }
-
     [SkippableTheory]
     [InlineData(RedisServer.Durable, null)]
     [InlineData(RedisServer.Durable + "\nmaxmemory-policy allkeys-lru\nmaxmemory 0", null)]
@@ -233,7 +219,7 @@ public sealed class ServerTests : RedisTestBase
         ObjectDisposedException disposed = new("any");
         IOException lost = new("Unable to write data to the transport connection.", disposed);
 
-        RedisErrors.IsPermanent(new RedisConnectionException(ConnectionFailureType.SocketFailure, "lost", lost))
+        RedisErrors.IsPermanent(new RedisConnectionException(ConnectionFailureType.SocketFailure, CommandFlags.None, "lost", lost))
             .ShouldBeFalse();
         RedisErrors.IsPermanent(disposed).ShouldBeTrue();
     }

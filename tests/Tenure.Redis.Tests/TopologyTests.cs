@@ -1,20 +1,36 @@
-using System.Diagnostics;
-using System.Xml.Linq;
-
 namespace Tenure.Redis.Tests;
 
-/// <summary>The manual's user, with the client that the package brings, while the servers change their roles.</summary>
+/// <summary>The manual's user, while the servers change their roles.</summary>
 public sealed class TopologyTests : RedisTestBase
 {
+    /// <summary>The former primary stays connected, so only its redirection tells the client of the new roles.</summary>
     [SkippableFact]
-    public void These_tests_use_the_client_that_the_package_brings()
+    [Trait("Category", "All")]
+    public async Task The_first_command_after_a_planned_failover_of_a_cluster_reaches_the_new_primary()
     {
-        Skip.If(Environment.GetEnvironmentVariable("TENURE_NEWEST") == "true", "tools/newest.sh has replaced the client");
-        XElement client = XDocument.Load(Path.Combine(SourceTree.Root, "Directory.Packages.props")).Descendants("PackageVersion")
-            .Single(package => (string?)package.Attribute("Include") == "StackExchange.Redis");
+        await using Deployment cluster = await Deployment.ClusterAsync(hasReplica: true);
+        RedisElectionOptions redis = At(cluster.ConnectionString);
+        redis.KeyPrefix = Deployment.TaggedPrefix;
+        IVersionedObject record = Candidate(redis).OpenRecord("a");
+        string? version = await record.TryWriteAsync(new byte[1], expected: null, default);
 
-        FileVersionInfo.GetVersionInfo(typeof(ConnectionMultiplexer).Assembly.Location).FileVersion
-            .ShouldStartWith($"{client.Attribute("Lowest")!.Value}.");
+        (await cluster.Other.CliAsync("CLUSTER", "FAILOVER")).ShouldBe("OK");
+        await UntilAsync("the roles have changed", async () => (await cluster.Primary.CliAsync("ROLE")).Contains("slave"));
+
+        (await record.TryWriteAsync(new byte[1], version, default)).ShouldNotBeNull();
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task A_wrong_password_behind_Sentinel_is_named()
+    {
+        await using Deployment redis = await Deployment.BehindSentinelAsync();
+        await redis.Sentinel.CliAsync("ACL", "SETUSER", "default", "off");
+
+        string refusal = await RefusedAsync(Candidate(At(redis.ConnectionString.Replace("secret", "hunter2"))));
+
+        refusal.ShouldContain("password");
+        refusal.ShouldNotContain("hunter2");
     }
 
     [SkippableFact]
@@ -64,7 +80,6 @@ public sealed class TopologyTests : RedisTestBase
         });
     }
 
-    /// <summary>The command has the newest client.</summary>
     [SkippableTheory]
     [Trait("Category", "All")]
     [InlineData(true)]

@@ -51,18 +51,30 @@ public sealed class Deployment(RedisServer primary, RedisServer? other = null, R
         return new Deployment(primary, replica, sentinel);
     }
 
-    public static async Task<Deployment> ClusterAsync()
+    public static Task<Deployment> ClusterAsync() => ClusterAsync(hasReplica: false);
+
+    /// <param name="hasReplica">Whether the second server is a replica of the only shard.</param>
+    public static async Task<Deployment> ClusterAsync(bool hasReplica)
     {
         PortLease[] buses = [PortLease.Take(), PortLease.Take()];
         RedisServer[] shards = await Task.WhenAll(
             buses.Select(bus => RedisServer.StartAsync($"{Settings}\ncluster-enabled yes\ncluster-port {bus.Number}")));
         await shards[0].CliAsync("CLUSTER", "ADDSLOTSRANGE", "8192", "16383");
-        await shards[1].CliAsync("CLUSTER", "ADDSLOTSRANGE", "0", "8191");
+        await shards[hasReplica ? 0 : 1].CliAsync("CLUSTER", "ADDSLOTSRANGE", "0", "8191");
+        foreach ((int index, RedisServer shard) in shards.Index()) await shard.CliAsync("CLUSTER", "SET-CONFIG-EPOCH", $"{index + 1}");
         await shards[0].CliAsync("CLUSTER", "MEET", "127.0.0.1", $"{shards[1].Port}", $"{buses[1].Number}");
         foreach (RedisServer shard in shards)
         {
             await Eventually.IsTrueAsync("the cluster is complete", async _ =>
                 (await shard.CliAsync("CLUSTER", "INFO")).Contains("cluster_state:ok", StringComparison.Ordinal));
+        }
+
+        if (hasReplica)
+        {
+            (await shards[1].CliAsync("CLUSTER", "REPLICATE", await shards[0].CliAsync("CLUSTER", "MYID"))).ShouldBe("OK");
+            await Eventually.IsTrueAsync("the primary knows its replica", async _ =>
+                (await shards[0].CliAsync("CLUSTER", "NODES")).Contains("slave", StringComparison.Ordinal)
+                && (await shards[1].CliAsync("INFO", "replication")).Contains("master_link_status:up", StringComparison.Ordinal));
         }
 
         return new Deployment(shards[0], shards[1]) { _buses = buses };
