@@ -75,8 +75,9 @@ public sealed class ClientFeatureTests : RedisTestBase
     public async Task A_client_side_cache_serves_neither_a_record_nor_a_fence()
     {
         await using RedisServer server = await RedisServer.StartAsync();
-        await using ConnectionMultiplexer redis = await ConnectionMultiplexer.ConnectAsync($"{server.Address},connectTimeout=30000", options =>
-            options.ClientCache = new() { TrackingMode = CacheTrackingMode.None, Admission = CacheAdmission.OnFirstMiss });
+        await using ConnectionMultiplexer redis = await ConnectionMultiplexer.ConnectAsync(
+            $"{server.Address},connectTimeout=30000",
+            options => options.ClientCache = new() { TrackingMode = CacheTrackingMode.None, Admission = CacheAdmission.OnFirstMiss });
         IVersionedObject record = Candidate(new() { Connection = redis }).OpenRecord("a");
         RedisFence fence = new(redis.GetDatabase(), "fence");
         await record.TryWriteAsync(new byte[1], expected: null, default);
