@@ -9,18 +9,20 @@ namespace Tenure.Redis;
 /// </summary>
 internal static class MultiplexerOptions
 {
-    /// <summary>Returns a copy. That of a wrapper comes from its text, as it would if a later client stored them elsewhere.</summary>
-    public static ConfigurationOptions Of(IConnectionMultiplexer redis)
+    /// <summary>Returns null for a wrapper, and for a later version of the client that stores them elsewhere.</summary>
+    public static ConfigurationOptions? CopyOf(IConnectionMultiplexer redis)
     {
         try
         {
-            return redis is ConnectionMultiplexer client ? RawConfig(client).Clone() : ConfigurationOptions.Parse(redis.Configuration);
+            return redis is ConnectionMultiplexer client ? RawConfig(client).Clone() : null;
         }
         catch (MissingMethodException)
         {
-            return ConfigurationOptions.Parse(redis.Configuration);
+            return null;
         }
     }
+
+    public static ConfigurationOptions Of(IConnectionMultiplexer redis) => CopyOf(redis) ?? ConfigurationOptions.Parse(redis.Configuration);
 
     /// <summary>The options of a second multiplexer for a short task, which fails if it cannot connect.</summary>
     public static ConfigurationOptions ForSecond(IConnectionMultiplexer redis)

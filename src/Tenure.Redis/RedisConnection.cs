@@ -13,6 +13,7 @@ internal sealed class RedisConnection : IDisposable
     private Task<IConnectionMultiplexer>? _connecting;
     private Task<IConnectionMultiplexer>? _ping, _failedPing;
     private long _nextReconnect;
+    private volatile bool _wasConnected;
     private bool _isDisposed;
 
     /// <summary>Uses the application's multiplexer, and never disposes of it.</summary>
@@ -39,7 +40,10 @@ internal sealed class RedisConnection : IDisposable
     /// <summary>The database of the connection string, or -1 for that of the application's multiplexer.</summary>
     public int Database { get; } = -1;
 
-    /// <summary>A multiplexer reconnects by itself. Its creation fails if no Sentinel responds, or accepts the password.</summary>
+    /// <summary>
+    /// A multiplexer reconnects by itself. Its creation fails if no Sentinel responds, or if it would hide that
+    /// authentication has failed.
+    /// </summary>
     public Task<IConnectionMultiplexer> OpenAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -114,6 +118,7 @@ internal sealed class RedisConnection : IDisposable
         if (redis.IsConnected)
         {
             _ping = _failedPing = null;
+            _wasConnected = true;
             return given;
         }
 
@@ -126,13 +131,73 @@ internal sealed class RedisConnection : IDisposable
         return _failedPing ?? _ping;
     }
 
-    private static async Task<IConnectionMultiplexer> PingAsync(IConnectionMultiplexer redis)
+    private async Task<IConnectionMultiplexer> PingAsync(IConnectionMultiplexer redis)
     {
-        await redis.GetDatabase().PingAsync().ConfigureAwait(false);
-        return redis;
+        try
+        {
+            await redis.GetDatabase().PingAsync().ConfigureAwait(false);
+            return redis;
+        }
+        // A credential that has worked may only be waiting for its rotation, which must not end the campaign.
+        catch (Exception exception) when (!_wasConnected && !RedisErrors.IsPermanent(exception)
+            && MultiplexerOptions.CopyOf(redis) is { EndPoints.Count: 1 } options)
+        {
+            await Task.Factory.StartNew(
+                () => ThrowIfAuthenticationFails(options), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .ConfigureAwait(false);
+            throw;
+        }
     }
 
     /// <summary>The client blocks its caller while it queries Sentinel for the primary, even in ConnectAsync.</summary>
     private Task<IConnectionMultiplexer> ConnectAsync() => Task.Factory.StartNew<IConnectionMultiplexer>(
-        () => ConnectionMultiplexer.Connect(_own!.Clone()), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Connect, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private ConnectionMultiplexer Connect()
+    {
+        ConnectionMultiplexer redis = ConnectionMultiplexer.Connect(_own!.Clone());
+        try
+        {
+            // Of several servers, a replica may reject the password while the primary only restarts.
+            if (!redis.IsConnected && _own.EndPoints.Count == 1 && ReportsTransientFailure(redis)) ThrowIfAuthenticationFails(_own);
+            return redis;
+        }
+        catch
+        {
+            redis.Dispose();
+            throw;
+        }
+    }
+
+    private static bool ReportsTransientFailure(ConnectionMultiplexer redis)
+    {
+        try
+        {
+            redis.GetDatabase().Ping();
+            return false;
+        }
+        catch (Exception exception) when (exception is RedisException or RedisCommandException or TimeoutException)
+        {
+            return !RedisErrors.IsPermanent(exception);
+        }
+    }
+
+    /// <summary>
+    /// The client closes its sockets after a wrong password or certificate, and its commands may then report a closed
+    /// socket instead of the cause. It stores the cause separately, and names it if it is set to abort on failure.
+    /// </summary>
+    private static void ThrowIfAuthenticationFails(ConfigurationOptions options)
+    {
+        ConfigurationOptions once = options.Clone();
+        once.AbortOnConnectFail = true;
+        once.ConnectRetry = 1;
+        try
+        {
+            ConnectionMultiplexer.Connect(once).Dispose();
+        }
+        catch (RedisConnectionException exception) when (!RedisErrors.IsPermanent(exception))
+        {
+            // The first multiplexer reports this failure, and reconnects.
+        }
+    }
 }

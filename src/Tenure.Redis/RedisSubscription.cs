@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using StackExchange.Redis;
 
 namespace Tenure.Redis;
@@ -10,6 +11,8 @@ internal sealed class RedisSubscription(RedisConnection connection, RedisChannel
 {
     /// <summary>Callers wait again after each change, which should cost no further commands.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _gate = new();
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -72,15 +75,21 @@ internal sealed class RedisSubscription(RedisConnection connection, RedisChannel
     {
         IConnectionMultiplexer redis = await connection.OpenAsync(CancellationToken.None).ConfigureAwait(false);
         ISubscriber subscriber = redis.GetSubscriber();
-        try
+        for (long began = Stopwatch.GetTimestamp(); ; await Task.Delay(RetryDelay).ConfigureAwait(false))
         {
-            await subscriber.SubscribeAsync(channel, OnMessage).ConfigureAwait(false);
-            return subscriber;
-        }
-        catch
-        {
-            Unsubscribe(subscriber); // The client keeps the handler, and would repeat the command for ever.
-            throw;
+            try
+            {
+                await subscriber.SubscribeAsync(channel, OnMessage).ConfigureAwait(false);
+                return subscriber;
+            }
+            catch (Exception exception)
+            {
+                Unsubscribe(subscriber); // The client keeps the handler, and would repeat the command for ever.
+
+                // Subscriptions have a second connection, and a multiplexer may count as connected before that one is open.
+                bool isConnecting = exception is RedisConnectionException && !RedisErrors.IsPermanent(exception) && redis.IsConnected;
+                if (!isConnecting || Stopwatch.GetElapsedTime(began).TotalMilliseconds >= redis.TimeoutMilliseconds) throw;
+            }
         }
     }
 

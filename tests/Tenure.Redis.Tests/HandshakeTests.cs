@@ -11,7 +11,7 @@ public sealed class HandshakeTests : RedisTestBase
     private const string Keywords = "password=hunter2,connectRetry=1";
 
     [Fact]
-    public async Task A_wrong_password_is_permanent_although_the_server_closes_the_connection()
+    public async Task A_wrong_password_is_permanent_although_the_client_reports_a_closed_connection()
     {
         using StandInRedis server = new(StandInRedis.WrongPassword);
 
@@ -39,7 +39,10 @@ public sealed class HandshakeTests : RedisTestBase
     public async Task A_wrong_password_that_no_call_has_waited_for_fails_the_next_call_only()
     {
         using StandInRedis server = new(StandInRedis.WrongPassword);
-        using RedisConnection connection = new($"{server.Address},serviceName=main,{Keywords}");
+        MultiplexerCounter multiplexers = new();
+        ConfigurationOptions options = ConfigurationOptions.Parse($"{server.Address},{Keywords}");
+        options.Defaults = multiplexers;
+        using RedisConnection connection = new(options);
 
         await Eventually.IsTrueAsync("a call fails without waiting", async _ =>
         {
@@ -49,9 +52,9 @@ public sealed class HandshakeTests : RedisTestBase
             return await Record.ExceptionAsync(() => opening) is RedisConnectionException;
         });
 
-        Task next = connection.OpenAsync(CancellationToken.None);
-        next.IsCompleted.ShouldBeFalse("it connects again");
-        await next.ShouldThrowAsync<RedisConnectionException>();
+        multiplexers.Count.ShouldBe(1);
+        await connection.OpenAsync(CancellationToken.None).ShouldThrowAsync<RedisConnectionException>();
+        multiplexers.Count.ShouldBe(2);
     }
 
     [Fact]
@@ -112,5 +115,17 @@ public sealed class HandshakeTests : RedisTestBase
         public override ValueTask BeforeSocketConnectAsync(
             EndPoint endPoint, ConnectionType connectionType, Socket? socket, CancellationToken cancellationToken) =>
             connectionType == ConnectionType.Subscription ? new(MayConnect.Task) : ValueTask.CompletedTask;
+    }
+
+    /// <summary>Counts the multiplexers that the client returns, connected or not.</summary>
+    private sealed class MultiplexerCounter : DefaultOptionsProvider
+    {
+        public int Count { get; private set; }
+
+        public override Task AfterConnectAsync(ConnectionMultiplexer multiplexer, Action<string> log)
+        {
+            Count++;
+            return Task.CompletedTask;
+        }
     }
 }

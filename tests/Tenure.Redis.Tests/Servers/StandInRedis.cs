@@ -4,7 +4,10 @@ using System.Text;
 
 namespace Tenure.Redis.Tests;
 
-/// <summary>A stand-in for a server that sends one response on each connection, and then closes it.</summary>
+/// <summary>
+/// A stand-in for a server that sends one response on each connection, and then closes it. The client then reports the
+/// closed connection whatever the response says, which it does with a real server only in a rare race.
+/// </summary>
 internal sealed class StandInRedis : IDisposable
 {
     public const string WrongPassword = "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
