@@ -11,7 +11,8 @@ namespace Tenure.Cli.Backends;
 internal sealed class ElectionPlace
 {
     public const string About = "--backend chooses the service that holds the election. By default the other options decide. "
-        + $"Without them it is etcd if {CommonOptions.EndpointsVariable} is set, and local otherwise.";
+        + $"Without them it is etcd if {CommonOptions.EndpointsVariable} is set, and local otherwise. "
+        + "If another variable of a backend is set, you must choose.";
 
     /// <summary>The options and variables of each service, for <c>tenure help backends</c>.</summary>
     public static readonly (string Name, string Text)[] Summaries =
@@ -60,6 +61,21 @@ internal sealed class ElectionPlace
         new MySqlService(),
         new SqliteService(),
     ];
+
+    /// <summary>The variables with a service's address or credentials.</summary>
+    private static readonly Dictionary<string, string[]> Variables = new()
+    {
+        ["etcd"] = [CommonOptions.EndpointsVariable, "ETCDCTL_DISCOVERY_SRV", "ETCDCTL_USER", "ETCDCTL_CACERT", "ETCDCTL_CERT"],
+        ["zookeeper"] = ["TENURE_ZOOKEEPER_AUTH", "TENURE_ZOOKEEPER_TLS", "TENURE_ZOOKEEPER_CACERT", "TENURE_ZOOKEEPER_CERT"],
+        ["postgres"] = ["TENURE_POSTGRES", "PGHOST", "PGHOSTADDR", "PGSERVICE"],
+        ["consul"] = ["CONSUL_HTTP_ADDR", "CONSUL_HTTP_TOKEN", "CONSUL_HTTP_TOKEN_FILE"],
+        ["kubernetes"] = ["KUBECONFIG"],
+        ["azure-blobs"] = ["AZURE_STORAGE_CONNECTION_STRING"],
+        ["s3"] = ["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"],
+        ["redis"] = ["TENURE_REDIS"],
+        ["mysql"] = ["TENURE_MYSQL"],
+        ["sqlite"] = ["TENURE_SQLITE"],
+    };
 
     private static readonly string Names = string.Join(", ", Services.Select(service => service.Name));
 
@@ -110,7 +126,19 @@ internal sealed class ElectionPlace
     }
 
     /// <summary>The service that the options choose.</summary>
-    public static ElectionService Of(ParseResult parsed) => Of(parsed.GetResult)!;
+    /// <exception cref="CommandFailedException">The service is only a default, and a variable points to another one. That
+    /// variable cannot choose, because it may be meant for another program.</exception>
+    public static ElectionService Of(ParseResult parsed)
+    {
+        ElectionService chosen = Of(parsed.GetResult)!;
+        Option[] given = [.. Places.Append(Backend).Where(option => IsGiven(parsed.GetResult(option)))];
+        if (given.Contains(Endpoints) || given.Contains(ElectionService.Connection) || SetVariable(chosen) is not null) return chosen;
+        // No service has --backend among its options, so that always decides.
+        return Services.FirstOrDefault(other => given.All(other.Where.Contains) && SetVariable(other) is not null) is { } meant
+            ? throw new UsageException($"{SetVariable(meant)} is set, but --backend is not: add --backend {meant.Name} to use it, "
+                + $"or --backend {chosen.Name} if it is meant for another program")
+            : chosen;
+    }
 
     /// <summary>Whether any option or variable chooses the service.</summary>
     public static bool IsSpecified(ParseResult parsed) =>
@@ -137,6 +165,9 @@ internal sealed class ElectionPlace
     private static ElectionService? Recognized(OptionResult? connection) => connection is { Tokens: [var text, ..] }
         ? Services.FirstOrDefault(service => service.Recognizes(text.Value))
         : null;
+
+    private static string? SetVariable(ElectionService service) =>
+        Variables.GetValueOrDefault(service.Name)?.FirstOrDefault(PlaceVariable.IsSet);
 
     private static ElectionService? Named(string name) => Services.FirstOrDefault(service => service.Name == name);
 

@@ -133,7 +133,9 @@ internal static class RunCommand
 
         using LeaderElection election = service.Open(parsed, name, options, loggers);
         _ = TakeoverPort.Open(election); // The library would only log a failure, and a group starts its guards later.
-        if (!ElectionPlace.IsSpecified(parsed)) AloneNotice.Write(name);
+        if (!ElectionPlace.IsSpecified(parsed))
+            Console.Error.WriteLine($"tenure: '{OneLine.Of(name)}' works only among the processes of {OwnMachine.Reach}; "
+                + "choose a backend that all share with --backend or --endpoints, or confirm this one with --backend local");
         if (schedule is not null || group is not null)
         {
             using LeaderElection? first = await ScheduledRun.FollowRenameAsync(election, schedule, cancellationToken);

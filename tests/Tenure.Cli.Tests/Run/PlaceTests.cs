@@ -13,12 +13,50 @@ public sealed class PlaceTests : IDisposable
     [Fact]
     public async Task A_user_who_names_no_place_is_warned_once_that_other_machines_take_no_part()
     {
-        CommandOutput run = await RunAsync("TENURE_POSTGRES", "Host=db", "run", "nightly", "--", "echo", "leads");
+        CommandOutput run = await RunAsync("ETCDCTL_API", "3", "run", "nightly", "--", "echo", "leads");
 
         run.Text.ShouldBe("leads", run.ErrorText);
         run.ErrorLines.ShouldHaveSingleItem().ShouldMatch(
             @"^tenure: 'nightly' works only among the processes of this (machine|container), so each (machine has its own leader|replica will lead); "
-            + @"choose a backend that all share with --backend or --endpoints \(TENURE_POSTGRES is read only with --backend postgres\), or confirm this one with --backend local$");
+            + @"choose a backend that all share with --backend or --endpoints, or confirm this one with --backend local$");
+    }
+
+    [Theory]
+    [InlineData("TENURE_POSTGRES", "postgres")]
+    [InlineData("PGHOST", "postgres")]
+    [InlineData("TENURE_MYSQL", "mysql")]
+    [InlineData("TENURE_SQLITE", "sqlite")]
+    [InlineData("TENURE_REDIS", "redis")]
+    [InlineData("TENURE_ZOOKEEPER_AUTH", "zookeeper")]
+    [InlineData("ETCDCTL_USER", "etcd")]
+    [InlineData("CONSUL_HTTP_ADDR", "consul")]
+    [InlineData("KUBECONFIG", "kubernetes")]
+    [InlineData("AZURE_STORAGE_CONNECTION_STRING", "azure-blobs")]
+    [InlineData("AWS_ENDPOINT_URL", "s3")]
+    public async Task A_command_does_not_run_on_each_machine_if_only_a_variable_names_the_backend(string variable, string backend)
+    {
+        CommandOutput run = await RunAsync(variable, "secret", "run", "nightly", "--", "echo", "leads");
+
+        (run.ExitCode, run.Text).ShouldBe((2, ""));
+        run.ErrorLines.ShouldHaveSingleItem().ShouldStartWith($"tenure: {variable} is set, but --backend is not: "
+            + $"add --backend {backend} to use it, or --backend local if it is meant for another program");
+    }
+
+    [Theory]
+    [InlineData("leader nightly")]
+    [InlineData("resign nightly")]
+    [InlineData("schedule")]
+    [InlineData("schedule nightly --run-now")]
+    [InlineData("partitions nightly")]
+    [InlineData("lift nightly --above 5")]
+    [InlineData("repair nightly --no-fence")]
+    [InlineData("leader nightly --table elections")]
+    public async Task No_other_command_passes_over_such_a_variable(string line)
+    {
+        CommandOutput run = await RunAsync("TENURE_SQLITE", "Data Source=elections.db", line.Split(' '));
+
+        run.ExitCode.ShouldBe(2);
+        run.ErrorText.ShouldStartWith("tenure: TENURE_SQLITE is set, but --backend is not: add --backend sqlite");
     }
 
     [Theory]
