@@ -27,6 +27,10 @@ public sealed class TestAuthority : IDisposable
     /// <summary>A certificate for this machine's loopback addresses and for other names, and its key, in PEM.</summary>
     public (string Certificate, string Key) Issue(string subject, params string[] names) => Issue(subject, From.AddDays(9), names);
 
+    /// <summary>One that no server can present.</summary>
+    public (string Certificate, string Key) IssueForClient(string subject, params string[] names) =>
+        Issue(subject, From.AddDays(9), names, "1.3.6.1.5.5.7.3.2");
+
     /// <summary>One whose time is over.</summary>
     public (string Certificate, string Key) IssueExpired(string subject) => Issue(subject, From.AddHours(1), []);
 
@@ -48,15 +52,21 @@ public sealed class TestAuthority : IDisposable
 
     public void Dispose() => _certificate.Dispose();
 
-    private (string Certificate, string Key) Issue(string subject, DateTimeOffset until, string[] names)
+    private (string Certificate, string Key) Issue(string subject, DateTimeOffset until, string[] names, string? usage = null)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         CertificateRequest request = new($"CN={subject}", key, HashAlgorithmName.SHA256);
         SubjectAlternativeNameBuilder alternatives = new();
         alternatives.AddIpAddress(IPAddress.Loopback);
         alternatives.AddDnsName("localhost");
-        foreach (string name in names) alternatives.AddDnsName(name);
+        foreach (string name in names)
+        {
+            if (IPAddress.TryParse(name, out IPAddress? address)) alternatives.AddIpAddress(address);
+            else alternatives.AddDnsName(name);
+        }
+
         request.CertificateExtensions.Add(alternatives.Build());
+        if (usage is not null) request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(usage)], false));
         using X509Certificate2 signed = Sign(request, key, until);
         return (signed.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }

@@ -62,10 +62,11 @@ internal sealed record TlsChoice(PortTls Clients, PortTls Peers, int Years)
             };
             TlsPort? clientPort = areClientsSecure ? new(clients, logger) : null;
             TlsPort peerPort = new(peers, logger);
+            MemberCheck? check = clientPort is null ? null : new(peerPort, clientPort, [.. settings.Peers().SelectMany(urls => urls)]);
             return new OpenedTls(
                 clientPort,
                 peerPort,
-                new PeerStreams(peerPort, settings.ListenPeerUrls.Any(url => url.IsSecure)),
+                new PeerStreams(peerPort, settings.ListenPeerUrls.Any(url => url.IsSecure)) { MemberCheck = check },
                 new PeerStreams(new TlsPort(calling, logger), isListeningWithTls: false));
         }
         catch (TlsFileException exception)

@@ -23,8 +23,6 @@ internal sealed class PathSearch(
     /// <summary>Go's limit. Without one, the other side could send certificates with exponentially many paths.</summary>
     private const int MaxSignatureChecks = 100;
 
-    private const string AnyUsage = "2.5.29.37.0";
-
     /// <summary>
     /// The extensions that may be critical: those that are checked here, those that restrict nothing, and those about
     /// policies, of which no caller requires one. RFC 5280 requires authorities to mark some of the latter as critical.
@@ -94,7 +92,7 @@ internal sealed class PathSearch(
             if (certificate.Extensions.FirstOrDefault(
                 extension => extension.Critical && !KnownExtensions.Contains(extension.Oid?.Value)) is { } unknown)
                 return $"has the unknown critical extension {unknown.Oid?.Value}";
-            if (!certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().All(AllowsRole))
+            if (!certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().All(role.IsAllowedBy))
                 return $"lacks the extended key usage {role.UsageName}";
             return _path.Count == 0 ? null : FaultOfAuthority(certificate, isTrusted);
         }
@@ -103,9 +101,6 @@ internal sealed class PathSearch(
             return "is malformed";
         }
     }
-
-    private bool AllowsRole(X509EnhancedKeyUsageExtension usages) =>
-        usages.EnhancedKeyUsages.Cast<Oid>().Any(usage => usage.Value == role.UsageOid || usage.Value == AnyUsage);
 
     private string? FaultOfAuthority(X509Certificate2 authority, bool isTrusted)
     {

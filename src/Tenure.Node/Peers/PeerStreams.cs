@@ -17,7 +17,10 @@ internal sealed class PeerStreams(TlsPort tls, bool isListeningWithTls, PeerSock
 
     public PeerSockets Sockets { get; } = sockets ?? PeerSockets.Asynchronous;
 
-    public PeerStreams With(PeerSockets other) => new(tls, isListeningWithTls, other);
+    /// <summary>Null if the client port has no TLS.</summary>
+    public MemberCheck? MemberCheck { get; init; }
+
+    public PeerStreams With(PeerSockets other) => new(tls, isListeningWithTls, other) { MemberCheck = MemberCheck };
 
     /// <summary>The stream of a connection that somebody has opened to this member.</summary>
     /// <exception cref="System.Security.Authentication.AuthenticationException">The other side does not speak TLS, or its
@@ -42,7 +45,7 @@ internal sealed class PeerStreams(TlsPort tls, bool isListeningWithTls, PeerSock
     }
 
     /// <summary>A certificate has an address without brackets and without a zone.</summary>
-    private static string NameInCertificate(string host) =>
+    public static string NameInCertificate(string host) =>
         IPEndPoints.ParseHost(host) is { } address ? $"{new IPAddress(address.GetAddressBytes())}" : host;
 
     private static async Task<Stream> SecureAsync(NetworkStream plain, Func<SslStream, Task> handshake)

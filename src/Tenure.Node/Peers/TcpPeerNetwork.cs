@@ -327,6 +327,8 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         if (!await PeerConnection.TryReadExactlyAsync(stream, url, deadline)) return null;
 
         HandshakeVerdict verdict = hello.JudgedBy(_context.Versions, _context.ClusterId, _context.Self, _members().Removed);
+        if (verdict == HandshakeVerdict.Welcome && _context.Streams.MemberCheck is { } check)
+            await check.VerifyAsync(stream, _senders.Values.SelectMany(sender => sender.Urls).Select(peer => peer.Url), _context, deadline);
         Handshake.WriteReply(words, _context.Versions.Newest, verdict);
         await stream.WriteAsync(words.AsMemory(0, Handshake.ReplySize), deadline);
         if (verdict == HandshakeVerdict.Welcome)

@@ -85,6 +85,15 @@ internal sealed class TlsPort
         .. CertificateInUse.Among($"{prefix}trusted-ca-file", [.. _trusted?.Current ?? []]),
     ];
 
+    /// <summary>Whether this port has no list of names, and trusts an authority that signs the certificates of the other one.</summary>
+    public bool AcceptsCallersOf(TlsPort other) => _settings is { AllowedHosts.Count: 0, AllowedNames.Count: 0 }
+        && (other._trusted?.Current ?? []).Any(
+            theirs => (_trusted?.Current ?? []).Any(own => theirs.Thumbprint == own.Thumbprint || Signatures.IsSignedBy(theirs, own)));
+
+    /// <summary>Whether a member at this host could present the certificate. Usually it also serves with it.</summary>
+    public bool IsOfMemberAt(X509Certificate2 shown, string host) => shown.MatchesHostname(host)
+        && (_shownToServers is not null || shown.Extensions.OfType<X509EnhancedKeyUsageExtension>().All(TlsRole.Server.IsAllowedBy));
+
     /// <summary>Throws if the certificate is refused. A mere false would not say why.</summary>
     private bool Accept(
         TlsRole role,
