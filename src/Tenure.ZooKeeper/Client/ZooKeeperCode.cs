@@ -26,7 +26,7 @@ internal enum ZooKeeperCode
     SessionMoved = -118,
     NotReadOnly = -119,
     RequestTimeout = -122,
-    SessionClosedRequireSaslAuth = -124,
+    AuthRequired = -124,
     QuotaExceeded = -125,
     Throttled = -127,
 }

@@ -33,7 +33,8 @@ internal sealed class ZooKeeperException(ZooKeeperCode code, string server, stri
         ZooKeeperCode.NoChildrenForEphemerals => ": the parent is ephemeral, but must be persistent or a container",
         ZooKeeperCode.Unimplemented => ": the server must be ZooKeeper 3.5 or later",
         ZooKeeperCode.QuotaExceeded => ": the quota of a parent must allow one znode per candidate",
-        ZooKeeperCode.SessionClosedRequireSaslAuth => ": the server demands SASL, which this client does not support",
+        ZooKeeperCode.AuthRequired => ": the server admits only clients that log in; set AuthData to USER:PASSWORD, or for the "
+            + "command TENURE_ZOOKEEPER_AUTH to digest:USER:PASSWORD, and list that scheme in the server's enforce.auth.schemes",
         _ => "",
     };
 

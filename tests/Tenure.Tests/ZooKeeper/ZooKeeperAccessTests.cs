@@ -63,6 +63,20 @@ public sealed class ZooKeeperAccessTests(ZooKeeperElectionTests.SharedServer sha
     }
 
     [SkippableFact]
+    public async Task A_client_without_credentials_learns_how_to_log_in_on_a_server_that_requires_them()
+    {
+        await using ZooKeeperServers servers =
+            await ZooKeeperServers.StartAsync(1, settings: ["enforce.auth.enabled=true", "enforce.auth.schemes=digest"]);
+        using LeaderElection anonymous =
+            LeaderElection.CreateZooKeeper(Election, new ZooKeeperOptions { ConnectString = servers.ConnectString });
+
+        LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(CampaignAsync(anonymous));
+
+        refused.Message.ShouldContain("the server admits only clients that log in; set AuthData");
+        refused.Message.ShouldNotContain("SASL");
+    }
+
+    [SkippableFact]
     public async Task A_release_without_a_connection_ends_the_session_on_a_server_that_requires_credentials()
     {
         await using ZooKeeperServers servers =
