@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
@@ -16,7 +17,10 @@ internal sealed class ConsulAgent : IDisposable
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(5);
 
     private readonly ConsulAddress _address;
-    private readonly RenewalHttpClient _http;
+    private readonly Func<int, RenewalHttpClient> _connect;
+
+    /// <summary>One for each address of the name, so that no request reuses a connection to an address that was skipped.</summary>
+    private readonly ConcurrentDictionary<int, RenewalHttpClient> _clients = [];
 
     /// <param name="address">A valid address.</param>
     /// <param name="tlsServerName">The name that the agent's certificate must have, if it is not that in the address.</param>
@@ -26,23 +30,12 @@ internal sealed class ConsulAgent : IDisposable
         _address = ConsulAddress.TryParse(address, out ConsulAddress? parsed)
             ? parsed
             : throw new ArgumentException("The address is not valid.", nameof(address));
-        _http = new RenewalHttpClient(Connections(credentials), _address.Socket)
-        {
-            MaxResponseContentBufferSize = MaxResponse,
-            Timeout = Timeout.InfiniteTimeSpan,
-        };
-        if (credentials.Token is { } token) _http.DefaultRequestHeaders.Add("X-Consul-Token", token);
-        if (credentials.UserName is { } user)
-        {
-            string shown = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{credentials.Password}"));
-            _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", shown);
-        }
-
-        // The framework compares the server's certificate with the name in this header.
-        if (tlsServerName is { } name && _address.Url.Scheme == Uri.UriSchemeHttps) _http.DefaultRequestHeaders.Host = name;
+        _connect = _ => Client(tlsServerName, credentials);
     }
 
     public ConsulAddress Address => _address;
+
+    public HostAddresses Addresses { get; } = new();
 
     /// <param name="path">Path and query.</param>
     public Uri At(string path) => new(_address.Url, path);
@@ -50,12 +43,35 @@ internal sealed class ConsulAgent : IDisposable
     public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         using Activity untraced = Untraced.Start();
+        RenewalHttpClient http = _clients.GetOrAdd(Addresses.Turn % Addresses.Count, _connect);
         return request.RequestUri!.AbsolutePath.StartsWith(ConsulSessions.RenewalPath, StringComparison.Ordinal)
-            ? await _http.SendRenewalAsync(request, cancellationToken)
-            : await _http.SendAsync(request, cancellationToken);
+            ? await http.SendRenewalAsync(request, cancellationToken)
+            : await http.SendAsync(request, cancellationToken);
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        foreach (RenewalHttpClient http in _clients.Values) http.Dispose();
+    }
+
+    private RenewalHttpClient Client(string? tlsServerName, ConsulCredentials credentials)
+    {
+        RenewalHttpClient http = new(Connections(credentials), _address.Socket, addresses: Addresses)
+        {
+            MaxResponseContentBufferSize = MaxResponse,
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
+        if (credentials.Token is { } token) http.DefaultRequestHeaders.Add("X-Consul-Token", token);
+        if (credentials.UserName is { } user)
+        {
+            string shown = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{credentials.Password}"));
+            http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", shown);
+        }
+
+        // The framework compares the server's certificate with the name in this header.
+        if (tlsServerName is { } name && _address.Url.Scheme == Uri.UriSchemeHttps) http.DefaultRequestHeaders.Host = name;
+        return http;
+    }
 
     private SocketsHttpHandler Connections(ConsulCredentials credentials)
     {
@@ -67,10 +83,10 @@ internal sealed class ConsulAgent : IDisposable
             Proxy = new EnvironmentProxy(Environment.GetEnvironmentVariable),
         };
         if (_address.Url.Scheme == Uri.UriSchemeHttps) connections.SslOptions = credentials.Security;
-        if (_address.Socket is not { } path) return connections;
-        connections.ConnectCallback = (_, cancellationToken) => SocketStream.ConnectAsync(
-            new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified),
-            new UnixDomainSocketEndPoint(path),
+        connections.ConnectCallback = (context, cancellationToken) => SocketStream.ConnectAsync(
+            _address.Socket is null ? SocketStream.Tcp() : new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified),
+            _address.Socket is { } path ? new UnixDomainSocketEndPoint(path) : context.DnsEndPoint,
+            Addresses,
             cancellationToken);
         return connections;
     }

@@ -88,6 +88,7 @@ internal sealed class ConsulClient : IDisposable
         {
             int agentIndex = Volatile.Read(ref _current);
             ConsulAgent agent = _agents.All[agentIndex];
+            int turn = agent.Addresses.Turn;
             try
             {
                 ConsulResponse response = await SendAsync(request, agent, agentIndex, cancellationToken);
@@ -96,6 +97,7 @@ internal sealed class ConsulClient : IDisposable
             }
             catch (LeaderElectionException exception) when (!_closing.IsCancellationRequested)
             {
+                if (exception.IsTransient) agent.Addresses.Skip(turn);
                 if (exception.IsTransient) Interlocked.CompareExchange(ref _current, (agentIndex + 1) % _failures.Length, agentIndex);
                 await _runtime.RunBlocking(_agents.Reload).WaitAsync(cancellationToken);
                 if (exception.IsTransient || _agents.All[agentIndex] == agent) throw;

@@ -20,13 +20,14 @@ internal static class BlockingCall
     /// <summary>Returns the response's message, or null if the server ended the call without one.</summary>
     public static byte[]? Send(
         Uri endpoint,
+        HostAddresses addresses,
         SslClientAuthenticationOptions? security,
         string path,
         IMessage request,
         string? token,
         CancellationToken cancellationToken)
     {
-        using BlockingConnection connection = new(BlockingConnection.EndPointOf(endpoint), cancellationToken);
+        using BlockingConnection connection = new(BlockingConnection.EndPointOf(endpoint), cancellationToken, addresses);
         if (endpoint.Scheme == Uri.UriSchemeHttps)
             connection.Secure(security ?? Tls.Options(trusted: null, own: null), endpoint.IdnHost, SslApplicationProtocol.Http2);
 

@@ -38,19 +38,23 @@ internal sealed class Connection : IDisposable
     private volatile bool _isUnproved;
 
     /// <param name="endpoint">The server's address.</param>
-    /// <param name="server">The server's name in messages.</param>
+    /// <param name="addresses">The addresses of its host name.</param>
+    /// <param name="name">The server's name in messages.</param>
     /// <param name="timeout">How long a connection attempt or a ping may take.</param>
     /// <param name="security">The TLS options, if the address is https.</param>
     /// <param name="before">The connection to the same server that this one replaces, if any.</param>
-    public Connection(Uri endpoint, string server, TimeSpan timeout, SslClientAuthenticationOptions? security, Connection? before)
+    public Connection(
+        Uri endpoint, HostAddresses addresses, string name, TimeSpan timeout, SslClientAuthenticationOptions? security, Connection? before)
     {
-        _server = server;
+        Turn = addresses.Turn;
+        _server = name;
         _security = security;
         _connectTimeout = timeout;
         _isUnproved = before?._isUnproved ?? endpoint.Scheme == Uri.UriSchemeHttps;
         SocketsHttpHandler handler = new()
         {
             ConnectTimeout = timeout,
+            ConnectCallback = (context, token) => SocketStream.ConnectAsync(SocketStream.Tcp(), context.DnsEndPoint, addresses, token),
             SslOptions = security ?? Tls.Options(trusted: null, own: null),
             KeepAlivePingDelay = PingAfter,
             KeepAlivePingTimeout = timeout,
@@ -72,6 +76,9 @@ internal sealed class Connection : IDisposable
     }
 
     public SslClientAuthenticationOptions? Security => _security;
+
+    /// <inheritdoc cref="HostAddresses.Turn"/>
+    public int Turn { get; }
 
     /// <summary>Whether the server has not responded on this connection yet, and still has time for that.</summary>
     public bool MayBeConnecting => !_hasResponded && Stopwatch.GetElapsedTime(Volatile.Read(ref _firstCall)) < _connectTimeout;

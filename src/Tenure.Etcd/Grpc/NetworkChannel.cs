@@ -16,6 +16,7 @@ internal sealed class NetworkChannel : IEtcdChannel
     private readonly EtcdCredentials? _credentials;
     private readonly SslClientAuthenticationOptions? _security;
     private readonly ReloadingTls? _tls;
+    private readonly HostAddresses _addresses = new();
     private Connection _connection;
 
     /// <param name="endpoint">The member's client URL.</param>
@@ -36,7 +37,7 @@ internal sealed class NetworkChannel : IEtcdChannel
         _security = security;
         _tls = tls;
         _connect = before => new Connection(
-            endpoint, Name, (connectTimeout + AttemptTimeouts.Extra).AtLeast(GrownTimeout()), Security, before);
+            endpoint, _addresses, Name, (connectTimeout + AttemptTimeouts.Extra).AtLeast(GrownTimeout()), Security, before);
         _connection = _connect(null);
         // A watch always follows a read, so the token is either in use or new.
         _watches = new SharedWatches(() => new WatchCall(Volatile.Read(ref _connection), _credentials?.Token, RefusesLag()));
@@ -99,9 +100,10 @@ internal sealed class NetworkChannel : IEtcdChannel
             ReplaceIfHanging(connection);
             throw;
         }
-        catch (EtcdException exception) when (exception.Status.Code == GrpcStatusCode.Unavailable && _tls is not null)
+        catch (EtcdException exception) when (exception.Status.Code == GrpcStatusCode.Unavailable)
         {
-            if (_tls.Reload() != connection.Security) Replace(connection);
+            bool hasNewCertificates = _tls is not null && _tls.Reload() != connection.Security;
+            if (hasNewCertificates || _addresses.Count > 1) Replace(connection);
             throw;
         }
 
@@ -110,7 +112,8 @@ internal sealed class NetworkChannel : IEtcdChannel
 
         TResponse RequestBlocking(CancellationToken over)
         {
-            if (BlockingCall.Send(Endpoint, Security, method, request, token, over) is { } response) return parser.ParseFrom(response);
+            if (BlockingCall.Send(Endpoint, _addresses, Security, method, request, token, over) is { } response)
+                return parser.ParseFrom(response);
             // The reason is unknown. It may be an expired token, so the next attempt gets a new one.
             EtcdException refused = new(new GrpcStatus(GrpcStatusCode.Unauthenticated, "the call was refused"), Name);
             _credentials?.Forgets(refused, token);
@@ -156,6 +159,7 @@ internal sealed class NetworkChannel : IEtcdChannel
     /// <summary>Replaces the connection, unless another caller has already done so.</summary>
     private void Replace(Connection hanging)
     {
+        _addresses.Skip(hanging.Turn);
         Connection next = _connect(hanging);
         Connection found = Interlocked.CompareExchange(ref _connection, next, hanging);
         (found == hanging ? hanging : next).Dispose();

@@ -31,6 +31,7 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
     private static readonly SharedResource<Key, Connections> All = new();
 
     private readonly Lock _gate = new();
+    private readonly HostAddresses _addresses = new();
     private Client? _current;
     private bool _isDisposed;
     private volatile bool _wasPermitted, _mayBeStarting;
@@ -53,11 +54,11 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
         using Activity untraced = Untraced.Start();
         Credentials credentials = await access.ReadCredentialsAsync(timeout.Token);
         Prepare(request, kind, credentials);
+        int turn = _addresses.Turn;
         Client client = BeginRequest(credentials.Certificate);
         try
         {
-            using ITimer stall =
-                runtime.Time.CreateTimer(_ => Retire(client), null, stallTime, Timeout.InfiniteTimeSpan);
+            using ITimer stall = runtime.Time.CreateTimer(_ => Stalled(), null, stallTime, Timeout.InfiniteTimeSpan);
             HttpResponseMessage response = await (kind switch
             {
                 RequestKind.Renewal => client.Http.SendRenewalAsync(request, timeout.Token),
@@ -65,6 +66,7 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
                 _ => client.Http.SendAsync(request, timeout.Token),
             });
             NoteResponse(client);
+            if (response.StatusCode >= HttpStatusCode.InternalServerError && _addresses.Skip(turn)) Retire(client);
             if (response.StatusCode == HttpStatusCode.Unauthorized) access.Plugin?.Refused(credentials);
             if (response.IsSuccessStatusCode || response.StatusCode == HttpStatusCode.NotFound)
                 (_wasPermitted, _mayBeStarting) = (true, false);
@@ -73,12 +75,19 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
         catch (Exception exception) when (exception is HttpRequestException || timeout.IsExpired)
         {
             _mayBeStarting = _wasPermitted;
+            if (_addresses.Skip(turn)) Retire(client);
             throw;
         }
         finally
         {
             if (timeout.IsExpired) Retire(client);
             RemoveUser(client);
+        }
+
+        void Stalled()
+        {
+            _addresses.Skip(turn);
+            Retire(client);
         }
     }
 
@@ -111,7 +120,7 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (_current is not null && _current.Certificate != certificate) Retire(_current);
-            _current ??= new Client(certificate, new RenewalHttpClient(Handler(certificate), maxFallbacks: MaxFallbacks)
+            _current ??= new Client(certificate, new RenewalHttpClient(Handler(certificate), maxFallbacks: MaxFallbacks, addresses: _addresses)
             {
                 BaseAddress = access.Server,
                 Timeout = Timeout.InfiniteTimeSpan,
@@ -159,7 +168,7 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
 
     private SocketsHttpHandler Handler(OwnCertificate? certificate) => new()
     {
-        SslOptions = Tls.Options(access.Authorities, certificate),
+        SslOptions = Tls.Options(access.Authorities, certificate, access.ReloadAuthorities),
         Proxy = access.Proxy,
         ConnectCallback = ConnectAsync,
         EnableMultipleHttp2Connections = true, // Otherwise watches could take all streams that the server allows.
@@ -170,14 +179,14 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
         RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8, // Names of users and groups may contain any letters.
     };
 
-    private static ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    private ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
-        Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket socket = SocketStream.Tcp();
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbes);
-        return SocketStream.ConnectAsync(socket, context.DnsEndPoint, cancellationToken);
+        return SocketStream.ConnectAsync(socket, context.DnsEndPoint, _addresses, cancellationToken);
     }
 
     /// <param name="Runtime">Each host has one, and so has each candidate without a host, together with its seats.</param>

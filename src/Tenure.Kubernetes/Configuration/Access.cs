@@ -24,7 +24,7 @@ internal sealed class Access : IDisposable
     public string? Namespace { get; init; }
 
     /// <summary>The trusted certificates; null for the system's trusted certificates.</summary>
-    public X509Certificate2Collection? Authorities { get; init; }
+    public X509Certificate2Collection? Authorities { get; set; }
 
     /// <summary>
     /// The name that the server's certificate must have, if it differs from the host name in the address. The framework
@@ -48,8 +48,8 @@ internal sealed class Access : IDisposable
     /// <summary>The headers that ask the server to treat the request as another user's.</summary>
     public IReadOnlyList<(string Header, string Value)> Impersonation { get; init; } = [];
 
-    /// <summary>Reads the kubeconfig again; null if there is none.</summary>
-    public Func<Access>? ReadAgain { get; init; }
+    /// <summary>Reads the kubeconfig or the service account again.</summary>
+    public required Func<Access> ReadAgain { get; init; }
 
     public bool CredentialsCanChange => TokenFile is not null || Plugin is not null;
 
@@ -98,7 +98,7 @@ internal sealed class Access : IDisposable
     /// </summary>
     public bool ReloadCredentials(Credentials refused)
     {
-        if (ReadAgain is null || Plugin is not null) return false;
+        if (Plugin is not null) return false;
         lock (_gate)
         {
             if (Stored != refused) return true; // Another request was refused first, and has reloaded them.
@@ -118,11 +118,26 @@ internal sealed class Access : IDisposable
         }
     }
 
+    /// <summary>Takes the trusted certificates from the files as they are now, if those still name the same server. It may block.</summary>
+    public X509Certificate2Collection? ReloadAuthorities()
+    {
+        try
+        {
+            using Access latest = ReadAgain();
+            if (latest.Server == Server && latest.Authorities is not null) Authorities = latest.Authorities;
+        }
+        catch (ConfigurationException)
+        {
+            // Somebody may be writing the files at this moment. The former certificates may still work.
+        }
+
+        return Authorities;
+    }
+
     public void Dispose()
     {
         ClientCertificate?.Dispose();
         _reloaded?.Certificate?.Dispose();
-        foreach (X509Certificate2 authority in Authorities ?? []) authority.Dispose();
     }
 
     /// <summary>The file is small. An asynchronous read would make each renewal wait for the thread pool.</summary>

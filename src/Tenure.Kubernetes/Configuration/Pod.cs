@@ -21,10 +21,11 @@ internal static class Pod
         {
             Source = $"the service account in {machine.ServiceAccount}",
             Server = new UriBuilder("https", Bracketed(host), port).Uri,
-            Namespace = File.Exists(scope) ? File.ReadAllText(scope).Trim() : null,
+            Namespace = File.Exists(scope) ? Files.Text(scope).Trim() : null,
             Proxy = machine.Proxy(),
             Authorities = Files.Authorities(authority, Files.Text(authority)),
             TokenFile = token,
+            ReadAgain = () => Access(machine) ?? throw new ConfigurationException("KUBERNETES_SERVICE_HOST is no longer set"),
         };
     }
 

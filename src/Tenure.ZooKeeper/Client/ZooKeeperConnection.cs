@@ -95,7 +95,7 @@ internal sealed class ZooKeeperConnection
 
         async Task<(Stream, SessionTicket)> ConnectAsync(CancellationToken token)
         {
-            BlockingStream.Connect(socket, server, token);
+            BlockingStream.Connect(socket, server, token, ensemble.Addresses[server]);
             Stream stream = await ensemble.Greeting.SecureAsync(new BlockingStream(socket), server.Host, token);
             await stream.WriteAsync(ticket.ToConnectRequest(lastZxid), token);
             // A server can require credentials even for the request to close.

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Tenure.Connections;
 
 namespace Tenure.ZooKeeper.Client;
 
@@ -17,6 +18,9 @@ internal sealed class ZooKeeperEnsemble(
     private readonly CancellationTokenSource _closed = new();
 
     public IReadOnlyList<DnsEndPoint> Servers => servers;
+
+    public Dictionary<DnsEndPoint, HostAddresses> Addresses { get; } =
+        servers.Distinct().ToDictionary(key => key, _ => new HostAddresses());
 
     public AttemptTimeouts Timeouts => timeouts;
 

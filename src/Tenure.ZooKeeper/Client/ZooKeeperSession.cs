@@ -1,4 +1,5 @@
 using System.Net;
+using Tenure.Connections;
 using Tenure.Protocols;
 
 namespace Tenure.ZooKeeper.Client;
@@ -20,6 +21,7 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
     private long _lastZxid;
     private long _openedAt;
     private long _lastContact;
+    private (HostAddresses Addresses, int Turn)? _lastAttempt;
     private int _next = ensemble.AnyServer();
 
     /// <summary>The session's identity. Its timeout is the one that the ensemble granted, as soon as there is one.</summary>
@@ -34,7 +36,7 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
     /// </summary>
     public MonotonicTime OpenedAt => new(Interlocked.Read(ref _openedAt));
 
-    /// <summary>Connects if there is no connection. It tries each server once.</summary>
+    /// <summary>Connects if there is no connection. It tries each address of each server once.</summary>
     public Task ConnectAsync(CancellationToken cancellationToken) => ConnectedAsync().WaitAsync(cancellationToken);
 
     /// <summary>Sends a request once, on the present connection or on a new one.</summary>
@@ -123,16 +125,22 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
 
     private async Task<ZooKeeperConnection> ReconnectAsync()
     {
-        for (int left = ensemble.Servers.Count; ; left--)
+        _lastAttempt?.Addresses.Skip(_lastAttempt.Value.Turn); // Its connection was lost.
+        for (int attempts = 1; ; attempts++)
         {
             DnsEndPoint server = ensemble.Servers[_next];
             _next = (_next + 1) % ensemble.Servers.Count;
+            HostAddresses addresses = ensemble.Addresses[server];
+            int turn = addresses.Turn;
+            _lastAttempt = (addresses, turn);
             try
             {
                 return await OpenAsync(server);
             }
-            catch (ZooKeeperException exception) when ((exception.IsWorthRetrying || exception.Code == ZooKeeperCode.Untrusted) && left > 1)
+            catch (ZooKeeperException exception) when (exception.IsWorthRetrying || exception.Code == ZooKeeperCode.Untrusted)
             {
+                addresses.Skip(turn);
+                if (attempts >= ensemble.Servers.Sum(each => ensemble.Addresses[each].Count)) throw;
                 ensemble.Logger.ZooKeeperConnectionFailed(exception.Message);
             }
         }

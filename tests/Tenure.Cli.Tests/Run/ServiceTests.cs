@@ -21,6 +21,17 @@ public sealed class EtcdRunTests : MixedVersionSuite, IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
+    [SkippableTheory]
+    [InlineData(TwoAddresses.Fault.Refuses)]
+    [InlineData(TwoAddresses.Fault.Hangs)]
+    [InlineData(TwoAddresses.Fault.Closes)]
+    public async Task A_name_leads_to_its_next_address_if_the_first_does_not_serve(TwoAddresses.Fault fault)
+    {
+        using TwoAddresses name = new(new Uri((await PlaceAsync())[^1]).Port, fault);
+
+        await name.ShouldLeadAsync("--endpoints", $"http://{name.Address}");
+    }
+
     public async Task DisposeAsync()
     {
         if (_etcd is not null) await _etcd.DisposeAsync();
@@ -42,4 +53,15 @@ public sealed class ZooKeeperRunTests(SharedZooKeeper zooKeeper) : MixedVersionS
 
     protected override async Task<string[]> PlaceAsync() =>
         ["--backend", "zookeeper", "--endpoints", await zooKeeper.AddressAsync()];
+
+    [SkippableTheory]
+    [InlineData(TwoAddresses.Fault.Refuses)]
+    [InlineData(TwoAddresses.Fault.Hangs)]
+    [InlineData(TwoAddresses.Fault.Closes)]
+    public async Task A_name_leads_to_its_next_address_if_the_first_does_not_serve(TwoAddresses.Fault fault)
+    {
+        using TwoAddresses name = new(new Uri($"tcp://{await zooKeeper.AddressAsync()}").Port, fault);
+
+        await name.ShouldLeadAsync("--backend", "zookeeper", "--endpoints", name.Address);
+    }
 }

@@ -59,6 +59,22 @@ public sealed class PodTests(SharedApiServer shared) : ElectionTestBase, IClassF
     private string Refused() =>
         Should.Throw<ConfigurationException>(() => Access.Find(new KubernetesOptions { Machine = Machine })).Message;
 
+    [Fact]
+    public void A_renewed_authority_replaces_the_former_one_unless_its_file_is_unusable()
+    {
+        using TestCertificates certificates = new();
+        using TestAuthority renewed = new("renewed");
+        WriteAccount("first", certificates);
+        _variables["KUBERNETES_SERVICE_PORT"] = "443";
+        using Access access = Access.Find(new KubernetesOptions { Machine = Machine });
+
+        File.WriteAllText(_account["ca.crt"], renewed.Pem);
+        access.ReloadAuthorities()!.Single().Subject.ShouldBe("CN=renewed");
+
+        File.WriteAllText(_account["ca.crt"], "");
+        access.ReloadAuthorities()!.Single().Subject.ShouldBe("CN=renewed");
+    }
+
     private void WriteAccount(string token, TestCertificates certificates)
     {
         File.WriteAllText(_account["token"], token);

@@ -12,14 +12,14 @@ internal sealed class BlockingConnection : IDisposable
 
     /// <param name="server">A host and port, or a Unix socket.</param>
     /// <param name="cancellationToken">Closes the connection, which ends every call that blocks on it.</param>
-    public BlockingConnection(EndPoint server, CancellationToken cancellationToken)
+    public BlockingConnection(EndPoint server, CancellationToken cancellationToken, HostAddresses? addresses = null)
     {
         _socket = server is UnixDomainSocketEndPoint
             ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
             : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            BlockingStream.Connect(_socket, server, cancellationToken);
+            BlockingStream.Connect(_socket, server, cancellationToken, addresses);
             Stream = new NetworkStream(_socket, ownsSocket: true);
         }
         catch

@@ -13,12 +13,13 @@ namespace Tenure.Connections;
 internal sealed class BlockingStream(Socket socket, bool blocksWrites = true) : NetworkStream(socket, ownsSocket: true)
 {
     /// <summary>Connects on the calling thread. Cancellation closes the socket, but cannot interrupt a DNS query.</summary>
-    public static void Connect(Socket socket, EndPoint server, CancellationToken cancellationToken)
+    public static void Connect(Socket socket, EndPoint server, CancellationToken cancellationToken, HostAddresses? addresses = null)
     {
         using CancellationTokenRegistration abort = cancellationToken.UnsafeRegister(_ => socket.Dispose(), null);
         try
         {
-            socket.Connect(server);
+            if (addresses is null || server is not DnsEndPoint named || IPAddress.IsValid(named.Host)) socket.Connect(server);
+            else socket.Connect(addresses.Order(Dns.GetHostAddresses(named.Host)), named.Port);
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {

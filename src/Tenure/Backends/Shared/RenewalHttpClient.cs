@@ -10,7 +10,9 @@ namespace Tenure.Connections;
 /// <param name="handler">Its TLS options and its proxy also apply to the fallback.</param>
 /// <param name="unixSocket">The path of the socket to which the handler connects, if any.</param>
 /// <param name="maxFallbacks">How many connections the fallback has at a time. Further renewals wait for their turn.</param>
-internal sealed class RenewalHttpClient(SocketsHttpHandler handler, string? unixSocket = null, int maxFallbacks = int.MaxValue)
+/// <param name="addresses">The order of addresses that the handler follows.</param>
+internal sealed class RenewalHttpClient(
+    SocketsHttpHandler handler, string? unixSocket = null, int maxFallbacks = int.MaxValue, HostAddresses? addresses = null)
     : HttpClient(handler)
 {
     private readonly SemaphoreSlim _fallbacks = new(maxFallbacks);
@@ -56,8 +58,8 @@ internal sealed class RenewalHttpClient(SocketsHttpHandler handler, string? unix
     {
         Uri? proxy = unixSocket is null && handler.Proxy is { } proxies && !proxies.IsBypassed(url) ? proxies.GetProxy(url) : null;
         if (proxy is { Scheme: not ("http" or "https") }) throw new NotSupportedException("Only the usual client can use a SOCKS proxy.");
-        using BlockingConnection connection = new(
-            unixSocket is null ? BlockingConnection.EndPointOf(proxy ?? url) : new UnixDomainSocketEndPoint(unixSocket), cancellationToken);
+        EndPoint server = unixSocket is null ? BlockingConnection.EndPointOf(proxy ?? url) : new UnixDomainSocketEndPoint(unixSocket);
+        using BlockingConnection connection = new(server, cancellationToken, addresses);
         if (proxy is { Scheme: "https" }) connection.Secure(handler.SslOptions, proxy.IdnHost, SslApplicationProtocol.Http11);
 
         string target = url.PathAndQuery;

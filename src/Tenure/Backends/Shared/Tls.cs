@@ -14,16 +14,19 @@ internal static class Tls
     /// <param name="trusted">The trusted certificates. A chain is accepted when it reaches one of them, even if that
     /// one is not a root. Null means the system's trusted certificates.</param>
     /// <param name="own">The client's own certificate, or null.</param>
-    public static SslClientAuthenticationOptions Options(X509Certificate2Collection? trusted, OwnCertificate? own)
+    /// <param name="reload">Replaces <paramref name="trusted"/> in each handshake.</param>
+    public static SslClientAuthenticationOptions Options(
+        X509Certificate2Collection? trusted, OwnCertificate? own, Func<X509Certificate2Collection?>? reload = null)
     {
         SslClientAuthenticationOptions options = new()
         {
             ClientCertificateContext = own?.Context,
             CertificateChainPolicy = CertificateChains.Policy(trusted),
         };
-        if (trusted is not null)
-            options.RemoteCertificateValidationCallback = (stream, certificate, chain, errors) =>
-                CertificateChains.Verify(TlsRole.Server, ((SslStream)stream).TargetHostName, certificate, chain, errors, trusted).Count > 0;
+        if (trusted is not null || reload is not null)
+            options.RemoteCertificateValidationCallback = (stream, certificate, chain, errors) => CertificateChains
+                .Verify(TlsRole.Server, ((SslStream)stream).TargetHostName, certificate, chain, errors, reload?.Invoke() ?? trusted)
+                .Count > 0;
         return options;
     }
 
