@@ -120,7 +120,7 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (_current is not null && _current.Certificate != certificate) Retire(_current);
-            _current ??= new Client(certificate, new RenewalHttpClient(Handler(certificate), maxFallbacks: MaxFallbacks, addresses: _addresses)
+            _current ??= new Client(certificate, new RenewalHttpClient(Handler(certificate), unixSocket: null, MaxFallbacks, _addresses)
             {
                 BaseAddress = access.Server,
                 Timeout = Timeout.InfiniteTimeSpan,
