@@ -13,6 +13,7 @@ using Tenure.Cli.Members;
 using Tenure.Cli.Observe;
 using Tenure.Cli.Partitions;
 using Tenure.Cli.Repair;
+using Tenure.Cli.Replicas;
 using Tenure.Cli.Resign;
 using Tenure.Cli.Restore;
 using Tenure.Cli.Run;
@@ -47,7 +48,7 @@ internal static class CommandLine
         ("Commands to get started", [HelpCommand.Create(), DemoCommand.Create(), LearnCommand.Create(), DevCommand.Create()]),
         ("Commands to run and control work", [
             RunCommand.Create(), ScheduleCommand.Create(), PartitionsCommand.Create(), LeaderCommand.Create(), ObserveCommand.Create(),
-            ResignCommand.Create(), FenceCommand.Create()]),
+            ReplicasCommand.Create(), ResignCommand.Create(), FenceCommand.Create()]),
         ("Commands to diagnose and repair", [
             ExplainCommand.Create(), DoctorCommand.Create(), RepairCommand.Create(), LiftCommand.Create()]),
         ("Commands to operate a cluster", [

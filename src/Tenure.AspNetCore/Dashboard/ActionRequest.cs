@@ -15,6 +15,7 @@ internal sealed record ActionRequest(
     string? NewName,
     string? Member,
     string? Key,
+    Guid? Id,
     int? Seat,
     int? Count,
     int? Partition,

@@ -52,6 +52,34 @@ internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache, bo
             && (next.Report.Names[0] == earlier.Report.Names[0] || isDevelopment);
     }
 
+    /// <summary>Takes a replica out or puts it back, and returns when it has accepted that.</summary>
+    public async Task ChangeAsync(string name, string verb, ActionRequest request, CancellationToken timeout)
+    {
+        if (verb is not ("take-out" or "put-back")) throw RefusalException.NotFound($"A replica has no action '{verb}'.");
+        ReplicaReport[] found = [.. (await ReadAsync()).Rows.Where(row => row.Name == name && row.State != ReplicaState.Silent)
+            .Select(row => row.Report!).Where(report => request.Id is null || report.Id == request.Id)];
+        if (found.Length > 1) throw RefusalException.BadRequest($"Several replicas have the name '{name}'. Add 'id'.");
+        if (found is not [{ Id: var id }] || !await TrySetAsync(id, isTakenOut: verb == "take-out", timeout))
+            throw RefusalException.NotFound($"This application has no replica '{name}' that responds.");
+    }
+
+    private async Task<bool> TrySetAsync(Guid replica, bool isTakenOut, CancellationToken timeout)
+    {
+        if (replica == self.Id)
+        {
+            self.Control?.Set(isTakenOut, "an operator");
+            return true;
+        }
+
+        foreach (HostedElection owner in self.ListOwners)
+        {
+            ReplicaQuery query = new(owner.Election, LocalReplica.ClockOf(owner.Services));
+            if (await query.TrySetAsync(replica, isTakenOut, timeout)) return true;
+        }
+
+        return false;
+    }
+
     private static string? NoteOf(Reading<ReplicaEntry[]>[] lists)
     {
         if (lists.FirstOrDefault(list => list.Error is not null)?.Error is { } error)

@@ -41,6 +41,8 @@ internal sealed class ApplicationView
 
     public FormerJobs FormerJobs { get; }
 
+    public ApplicationReplicas Replicas => _replicas;
+
     /// <summary>Returns null if no replica has the group.</summary>
     public async Task<PartitionGroup?> FindGroupAsync(string name) => _services.GetKeyedService<PartitionGroup>(name)
         ?? _works.Value.List(await _replicas.ReadAsync()).FirstOrDefault(work => work.Election.Name == name)?.Group?.Group;

@@ -28,6 +28,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         group.MapGet("api/job", Api(JobAsync));
         group.MapPost("api/jobs/{verb}", Api(http => ActAsync(http, ChangeJobAsync)));
         group.MapPost("api/groups/{verb}", Api(http => ActAsync(http, ChangeGroupAsync)));
+        group.MapPost("api/replicas/{verb}", Api(http => ActAsync(http, _view.Replicas.ChangeAsync)));
         group.MapPost("api/failed-ticks/count", Api(CountFailedTicksAsync));
         group.MapPost("api/failed-ticks/{verb}", Api(ChangeFailedTicksAsync));
         group.MapPost("api/repair/plan", Api(PlanRepairAsync));

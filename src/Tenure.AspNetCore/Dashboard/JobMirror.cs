@@ -168,7 +168,7 @@ internal sealed class JobMirror(HostedElection application, HostedJobSet? own, R
         CatalogState? before = _changes;
         _changes = changes;
         if (changes is null || changes.Sequence == before?.Sequence) return [];
-        return (before is null ? null : changes.ChangesSince(before)) ?? jobs.Where(job => job.Value is null).Select(job => job.Key);
+        return (before is null ? null : changes.ChangesSince(before)) ?? jobs.Keys.Where(name => jobs[name]?.State is null);
     }
 
     private string[] Due(Dictionary<string, TrackedJob?> jobs)
@@ -250,7 +250,7 @@ internal sealed class JobMirror(HostedElection application, HostedJobSet? own, R
             || state is { Last.Status: RunStatus.Running } or { IsRequested: true } or { Lost.IsRequested: true } || state.NextStart <= now;
 
         /// <summary>Whether only a read in turn finds a change that is not announced.</summary>
-        public bool IsSwept(TrackedJob? job) => IsDormant || job?.Definition.Plan is null;
+        public bool IsSwept(TrackedJob? job) => IsDormant || job?.Definition.Plan is null || job.State is null;
     }
 }
 

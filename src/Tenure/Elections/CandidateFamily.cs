@@ -20,6 +20,9 @@ internal sealed class CandidateFamily(string owner)
 
     public Outage Outage { get; init; } = new();
 
+    /// <summary>Whether the host's work under this name ends or has ended, although the host goes on.</summary>
+    public bool IsTakenOut { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Returns the family's only instance of a type. The family never disposes of it.</summary>
     public T Share<T>(Func<T> create)
         where T : class

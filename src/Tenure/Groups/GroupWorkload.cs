@@ -19,5 +19,8 @@ internal abstract class GroupWorkload : IWorkload
 
     public abstract Task RunAsync(HostedElection hosted, CancellationToken stopping);
 
+    public virtual Task ObserveAsync(HostedElection hosted, CancellationToken over) =>
+        new GroupObserver(hosted.Election, hosted.GetService<PartitionGroup>()).RunAsync(over);
+
     protected virtual string? FindProblem(HostedElection hosted) => null;
 }

@@ -49,6 +49,14 @@ internal sealed class MemberWorkload(
             SourceScope.ReadAsync(hosted, async (scope, token) => NameList.Collect(await names!(scope, token)), abandoned);
     }
 
+    public override Task ObserveAsync(HostedElection hosted, CancellationToken over)
+    {
+        hosted.GetService<PartitionGroup>().Member = null;
+        hosted.Election.Health.Problems.Clear(ElectionProblem.OtherKind);
+        if (names is not null) hosted.Election.Health.SetMonitor(new NameJournal(hosted.Election));
+        return base.ObserveAsync(hosted, over);
+    }
+
     public Task CallAsync(WorkScope scope, Partition partition, CancellationToken lost) =>
         new FilteredCall(scope, partition, () => work(scope.ServiceProvider, partition, scope.Leadership, lost), lost).RunAsync();
 

@@ -5,6 +5,5 @@ internal sealed class ObserverWorkload : GroupWorkload
 {
     public override bool Leads => false;
 
-    public override Task RunAsync(HostedElection hosted, CancellationToken stopping) =>
-        new GroupObserver(hosted.Election, hosted.GetService<PartitionGroup>()).RunAsync(stopping);
+    public override Task RunAsync(HostedElection hosted, CancellationToken stopping) => ObserveAsync(hosted, stopping);
 }

@@ -49,12 +49,18 @@ public static partial class TenureServiceCollectionExtensions
             LeaderElection election = provider.GetRequiredKeyedService<OwnedCandidate>(name).Election;
             return RegistrationIn(provider).HasFence ? new FencedElection(election, provider) : election;
         });
-        services.AddKeyedSingleton<ILeaderStatus>(name, (provider, _) => provider.Election(name).Monitor.StartObserving());
+        services.AddKeyedSingleton<ILeaderStatus>(name, (provider, _) =>
+        {
+            LeaderMonitor monitor = provider.Election(name).Monitor;
+            monitor.ListCandidates = token => ReplicaQuery.GetCandidatesAsync(HostedElection.Find(provider, name)!, token);
+            return monitor.StartObserving();
+        });
         services.TryAddSingleton(provider => new ServiceGraph(services, provider.GetService<IServiceProviderIsKeyedService>()));
         services.TryAddTransient<DisposalSlot>();
         services.TryAddSingleton(provider => Single<ILeaderElection>(provider, services));
         services.TryAddSingleton(provider => Single<ILeaderStatus>(provider, services));
         services.TryAddSingleton(provider => new TenureRepair(provider));
+        services.TryAddSingleton(provider => new TenureReplica(provider));
         services.TryAddSingleton(provider => new ReplicaReporter(provider));
         return builder.AddService();
 

@@ -51,8 +51,8 @@ internal sealed class LeaderPolicy(LeaderElection election, Leadership leadershi
         _grace = mayFinish ? drainTimeout + CancellationGrace : CancellationGrace;
 
         // After a failure, a work that ignores its token must not keep the failed one from running on another replica. The
-        // watchdog ends with the leadership.
-        if (!stopping.IsCancellationRequested) leadership.StartWatchdog(drainTimeout.AtLeast(_grace));
+        // watchdog ends with the leadership. At a stop, the host's own timeout ends the process.
+        if (!stopping.IsCancellationRequested || election.Context.Family.IsTakenOut) leadership.StartWatchdog(drainTimeout.AtLeast(_grace));
         return _grace;
     }
 

@@ -10,6 +10,16 @@ internal sealed class LeaderWorkload(IReadOnlyList<LeaderWork> works) : IWorkloa
     public IEnumerable<string> StartupProblems(HostedElection hosted) =>
         Works.Select(work => work.Problem?.Invoke(hosted)).OfType<string>();
 
+    public async Task ObserveAsync(HostedElection hosted, CancellationToken over)
+    {
+        // An election without work may be a lock, which is vacant most of the time.
+        LeaderElection election = hosted.Election;
+        if (Works.Count > 0) election.Monitor.StartObserving();
+        await election.Runtime.WaitForCancellationAsync(election.Monitor.Observed, over);
+        election.Health.ExpectsLeader |= election.Monitor.Observed.IsCancellationRequested;
+        await election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, over);
+    }
+
     public Task RunAsync(HostedElection hosted, CancellationToken stopping)
     {
         LeaderElection election = hosted.Election;

@@ -30,6 +30,7 @@ const source = {
   showElection(cells, row) {
     put(cells[0], row.name);
     putTime(cells[4], row.since, row.token === null ? "" : "not reported");
+    put(cells[5], waitingFor(row));
   },
 
   refused: () => state.replicas.rows.flatMap(replica => replica.report?.refused ?? []).sort((a, b) => Date.parse(b.last) - Date.parse(a.last)),
@@ -63,6 +64,8 @@ function headlineLinks() {
 function applicationCondition() {
   const toReplicas = text => ({ text, section: "replicas" });
   if (isOutage()) return [toReplicas("The backend cannot be reached"), "bad"];
+  const { rows } = state.replicas;
+  if (rows.some(({ report }) => report?.isTakenOut) && !rows.some(takesPart)) return [toReplicas("Nothing runs: all replicas are taken out"), "bad"];
   const links = headlineLinks();
   if (links.length > 0) {
     const list = links.flatMap((link, index) => [index === links.length - 1 ? " and " : ", ", link]).slice(1);

@@ -18,7 +18,7 @@ function showElections() {
   const { rows, found, total } = state.elections;
   byId("elections").hidden = rows.length === 0;
   putOrHide(byId("no-elections"), rows.length > 0 ? "" : source.noElections(total));
-  const columns = ["name", "name", "number token", "number cluster", "since", "number wide cluster"];
+  const columns = ["name", "name", "number token", "number cluster", "since", "name wide waiting"];
   fill(byId("election-rows"), rows, row => row.name, columns, (cells, row) => {
     putMarked(cells[1], leaderOf(row));
     put(cells[2], row.token);

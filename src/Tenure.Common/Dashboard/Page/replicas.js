@@ -14,7 +14,30 @@ function replicaCondition({ state: condition, report, aliveAt, crashes }) {
   if (crashes > 0) return [`${counted(crashes, "restart")} after a crash`, "bad"];
   if (report.problemCount > 0) return [counted(report.problemCount, "problem"), "bad"];
   if (isOutage()) return ["unknown", "bad"];
-  return condition === "Awaited" ? ["checking …", "warn"] : ["good", "good"];
+  if (condition === "Awaited") return ["checking …", "warn"];
+  return report.isTakenOut ? ["", "warn"] : ["good", "good"];
+}
+
+// A replica that may have crashed does not count.
+function waitingFor({ name, holder }) {
+  const candidates = state.replicas.rows.filter(({ report }) =>
+    report?.candidacies?.some(({ election, candidateId }) => election === name && candidateId !== holder));
+  const confirmed = candidates.filter(replica => replica.state === "Running")
+    .map(({ name, report }) => `${withoutOverrides(name)} (${shortVersion(report.version)})`);
+  return [...confirmed, ...candidates.some(replica => replica.state === "Awaited") ? ["checking …"] : []].join(", ") || "nobody";
+}
+
+// A replica that only shows the page does no work in place of the others.
+const takesPart = ({ state: condition, report }) => condition !== "Silent" && !report?.isTakenOut && report?.hasWork !== false;
+
+function replicaAction(replica) {
+  const { name, report } = replica;
+  if (replica.state === "Silent" || typeof report?.isTakenOut !== "boolean" || !report.hasWork) return null;
+  const action = (verb, label, text) => ({ label, text, name: withoutOverrides(name), path: `replicas/${verb}`, body: { name, id: report.id } });
+  if (report.isTakenOut) return action("put-back", "Put back", "It takes part in its elections, jobs and groups again.");
+  const isLast = !state.replicas.rows.some(other => other !== replica && takesPart(other));
+  return action("take-out", "Take out", "It hands its work over, and only forwards requests, until you put it back or it restarts."
+    + (isLast ? " No other replica takes part, so nothing will run." : ""));
 }
 
 // The problems that the page's own reads have found, and that no report has.
@@ -24,13 +47,15 @@ const problemsOfPage = () => state.problems.filter(({ name, kind }) =>
 function showReplicas() {
   const rows = state.replicas.rows.filter(({ name, report }) => matchesSearch(name, report?.application, shortVersion(report?.version)));
   byId("replica-section").hidden = rows.length === 0;
-  fill(byId("replica-rows"), rows, replicaKey, ["name", "name wide", "name", "name wide", "wide", ""], (cells, replica) => {
+  fill(byId("replica-rows"), rows, replicaKey, ["name", "name wide", "name", "name wide", "wide", "", "actions"], (cells, replica) => {
     put(cells[0], withoutOverrides(replica.name));
     putClipped(cells[1], replica.report?.application);
     putClipped(cells[2], shortVersion(replica.report?.version));
     putClipped(cells[3], shortVersion(replica.report?.tenureVersion));
     putTime(cells[4], replica.report?.started, "");
-    putMarked(cells[5], replicaCondition(replica));
+    const [condition, kind] = replicaCondition(replica);
+    putMarked(cells[5], [[replica.report?.isTakenOut && "taken out", condition].filter(Boolean).join("; "), kind]);
+    putActions(cells[6], [replicaAction(replica)], withoutOverrides(replica.name));
   });
   putOrHide(byId("replica-note"), state.replicas.note);
   showProblems();

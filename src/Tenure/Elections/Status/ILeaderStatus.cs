@@ -37,4 +37,12 @@ public interface ILeaderStatus
     /// <returns>False if this process does not lead.</returns>
     Task<bool> StepDownAsync(CancellationToken cancellationToken = default) =>
         throw new NotSupportedException($"{GetType().DisplayName()} does not implement {nameof(StepDownAsync)}.");
+
+    /// <summary>
+    /// Returns the leader and then the hosts that wait to lead, with their versions. Each must respond, which can take 14 seconds. So the
+    /// list has none that has crashed or stopped, only observes, or is taken out.
+    /// </summary>
+    /// <exception cref="LeaderElectionException">The backend cannot be reached, or refuses the record <c>tenure-replicas</c>.</exception>
+    Task<IReadOnlyList<CandidateInfo>> GetCandidatesAsync(CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().DisplayName()} does not implement {nameof(GetCandidatesAsync)}.");
 }

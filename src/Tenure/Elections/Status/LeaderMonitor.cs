@@ -28,6 +28,9 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
     /// <summary>Raised after each poll that finds a leader.</summary>
     public event Action<LeaderInfo>? LeaderPolled;
 
+    /// <summary>The host sets it before it offers this as an <see cref="ILeaderStatus"/>.</summary>
+    public Func<CancellationToken, Task<IReadOnlyList<CandidateInfo>>>? ListCandidates { private get; set; }
+
     public bool IsLeader => health.Leadership is not null;
 
     public LeaderInfo? Leader
@@ -65,6 +68,9 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
         await leadership.StepDownAsync(context, cancellationToken);
         return true;
     }
+
+    public Task<IReadOnlyList<CandidateInfo>> GetCandidatesAsync(CancellationToken cancellationToken = default) =>
+        ListCandidates!(cancellationToken);
 
     /// <summary>Whether this is the candidate's own leadership, which the backend may list after its end.</summary>
     public bool HasEnded(LeaderInfo? leader) =>

@@ -15,7 +15,7 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
     private volatile MemberState? _deadMember;
     private volatile string? _endOfMembership;
     private volatile bool _isMember;
-    private volatile bool _isReady;
+    private volatile bool _isReady = election.Health.Monitors.Any(former => former is GroupMonitor { IsReady: true });
 
     /// <summary>When partitions were first seen without an owner; 0 while all have one.</summary>
     private long _unownedSince;
@@ -163,7 +163,7 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
     private string ReasonForAbsence()
     {
         if (group.Member is null) return "it joins when the host has started";
-        if (Stopping.IsCancellationRequested) return "the host stops";
+        if (Stopping.IsCancellationRequested) return "the host stops, or is taken out";
         if (group.Member.Names is { Current: null }) return "it waits for its first list of names";
         if (_endOfMembership is { } reason) return $"it has to join again, because {reason}";
         return "it waits for a seat at the backend";

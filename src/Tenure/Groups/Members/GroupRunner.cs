@@ -92,7 +92,8 @@ internal sealed class GroupRunner
     /// <summary>Whether a victory for a seat waits for a <see cref="DepositionNotice"/>.</summary>
     public bool AwaitsDeposed { get; init; }
 
-    private LeaderElection Claimant => field ??= Election.OpenClaimant();
+    /// <summary>It lasts as long as the election, so the runners of a host that is put back share it.</summary>
+    private LeaderElection Claimant => Election.Context.Family.Share(Election.OpenClaimant);
 
     public void OnOverviewChanged(Membership membership)
     {

@@ -17,6 +17,8 @@ internal sealed class LeaderElectionHealthCheck(LeaderElection election) : IHeal
 
         Dictionary<string, object> data = new() { ["election"] = election.Name, ["leads"] = token is not null };
         if (token is not null) data.Add("token", token.Value);
+        bool isTakenOut = election.Context.Family.IsTakenOut;
+        if (isTakenOut) data.Add("takenOut", true);
         if (problems.Count > 0) data.Add("problems", string.Join(',', problems.Select(problem => problem.Kind).Distinct()));
         if (workload.Warnings.Count > 0) data.Add("warnings", string.Join(',', workload.Warnings.Select(each => each.Kind).Distinct()));
         foreach ((string key, object? value) in workload.Data)
@@ -24,7 +26,7 @@ internal sealed class LeaderElectionHealthCheck(LeaderElection election) : IHeal
             if (value is not null) data.Add(key, value);
         }
 
-        string role = $"'{election.Name}': {workload.Role ?? RoleOfCandidate(token)}";
+        string role = $"'{election.Name}': {(isTakenOut ? "is taken out" : workload.Role ?? RoleOfCandidate(token))}";
         IEnumerable<string> messages = workload.ProblemsAndWarnings.Select(problem => problem.Message);
         string description = string.Join("; ", [role, .. messages, .. workload.Details]);
         return Task.FromResult(new HealthCheckResult(StatusOf(problems, context), description, data: data));

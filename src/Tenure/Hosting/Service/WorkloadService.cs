@@ -17,6 +17,7 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
     private readonly LeaderElection _election = hosted.Election;
     private readonly IReadOnlyList<IFence> _fences = hosted.Fences;
     private readonly ServerChecks _servers = new(hosted);
+    private readonly TenureReplica _replica = hosted.Services.GetRequiredService<TenureReplica>();
     private readonly HostOptions _host = hosted.Services.GetRequiredService<IOptions<HostOptions>>().Value;
     private readonly IHostApplicationLifetime? _lifetime = hosted.Services.GetService<IHostApplicationLifetime>();
 
@@ -62,19 +63,17 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
             if (_startup is not null && !await _startup.WaitAsync(stopping.Token)) return;
             // After a failed start, the host disposes of its services, and an error about them would hide the real one.
             stopping.Token.ThrowIfCancellationRequested();
-            if (workload is null)
+            if (workload is not null)
             {
-                await new LeaderWorkload([]).RunAsync(hosted, stopping.Token);
-                return;
+                if (hosted.Registration.Application is HostedApplication application)
+                    await hosted.Services.GetRequiredKeyedService<ApplicationCheck>(application.Name).WaitAsync(hosted, stopping.Token);
+                _servers.Start(stoppingToken);
+                JobWatch.Start(hosted, stoppingToken);
+                DumpMonitor.Start(hosted, stoppingToken);
             }
 
-            if (hosted.Registration.Application is HostedApplication application)
-                await hosted.Services.GetRequiredKeyedService<ApplicationCheck>(application.Name).WaitAsync(hosted, stopping.Token);
-            _servers.Start(stoppingToken);
-            JobWatch.Start(hosted, stoppingToken);
-            DumpMonitor.Start(hosted, stoppingToken);
             hosted.Services.GetRequiredService<ReplicaReporter>().Start();
-            await workload.RunAsync(hosted, stopping.Token);
+            await _replica.RunAsync(hosted, workload ?? new LeaderWorkload([]), stopping.Token);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {

@@ -21,7 +21,7 @@ internal sealed class LocalReplica
     public LocalReplica(IServiceProvider services)
     {
         _services = services;
-        _clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
+        _clock = ClockOf(services);
         _started = Now;
     }
 
@@ -44,6 +44,18 @@ internal sealed class LocalReplica
         .ThenBy(hosted => hosted.Registration.Workload is null)
         .Take(MaxLists);
 
+    /// <summary>The elections in whose lists a <see cref="ReplicaQuery"/> must find this host, however many there are.</summary>
+    public IEnumerable<HostedElection> QueriedOwners => Hosted.Where(hosted => hosted.Registration switch
+    {
+        { Application: not null } registration => registration.IsApplication,
+        { ObservesOnly: true } => false,
+        { Workload: { } workload } => workload.Leads,
+        _ => hosted.Election.Health.ExpectsLeader || IsCandidate(hosted),
+    });
+
+    /// <summary>Null in a host that has only a dashboard.</summary>
+    public TenureReplica? Control => _services.GetService<TenureReplica>();
+
     /// <summary>Leaves out the problems of single jobs, which follow from their records.</summary>
     public IEnumerable<ReportedProblem> Problems =>
         from hosted in Hosted
@@ -56,6 +68,8 @@ internal sealed class LocalReplica
         let leadership = hosted.Election.Health.Leadership
         where leadership is not null
         select new ReportedLeadership(hosted.Name, leadership.Token.Number, hosted.Election.Health.LeadsSince);
+
+    public static TimeProvider ClockOf(IServiceProvider services) => services.GetService<TimeProvider>() ?? TimeProvider.System;
 
     /// <summary>Returns null if this host has no jobs under that name.</summary>
     public static HostedJobSet? JobsOf(HostedElection hosted) =>
@@ -106,7 +120,12 @@ internal sealed class LocalReplica
             [.. problems.Select(problem => problem with { Message = MessageOf(problem) })],
             [.. Leaderships],
             [.. Hosted.SelectMany(hosted => hosted.Election.Journal.RefusedWrites?.All() ?? []).OrderByDescending(row => row.Last)],
-            WantsMessages);
+            WantsMessages)
+        {
+            Candidacies = [.. Hosted.Where(IsCandidate).Select(each => new ReportedCandidacy(each.Name, each.Election.Options.CandidateId))],
+            IsTakenOut = Control?.IsTakenOut,
+            HasWork = Hosted.Any(each => each.Registration is { IsIdle: false, ObservesOnly: false, Workload: not { Leads: false } }),
+        };
         return report.WithAtMost(ReplicaReport.MaxItems);
 
         string? MessageOf(ReportedProblem problem)
@@ -115,6 +134,9 @@ internal sealed class LocalReplica
             return quotesExceptions ? message : WithoutQuotes(problem.Kind, message);
         }
     }
+
+    private static bool IsCandidate(HostedElection hosted) => KindOf(hosted.Registration) == ReportedWork.Election
+        && hosted.Election.Health is { IsCampaigning: true } or { WaitsForOtherKind: true } or { Leadership: not null };
 
     /// <summary>These kinds are known to quote an exception only after a colon. In a set, they begin with 'JOB':.</summary>
     private static string? WithoutQuotes(string kind, string message)

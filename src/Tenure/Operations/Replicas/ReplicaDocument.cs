@@ -4,7 +4,7 @@ using Tenure.Records;
 
 namespace Tenure.Replicas;
 
-/// <summary>The record in which replicas report to the dashboard (ADR 84). Only a host with a dashboard creates it.</summary>
+/// <summary>The record in which replicas report (ADR 84). Only a dashboard or a <see cref="ReplicaQuery"/> creates it.</summary>
 internal sealed class ReplicaDocument(LeaderElection election) : EntryListDocument<ReplicaEntry>(election.OpenRecord(Key))
 {
     public const string Key = "tenure-replicas";

@@ -24,6 +24,18 @@ internal sealed record ReplicaEntry(ReplicaReport Report, DateTimeOffset AliveAt
 
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(10);
 
+    /// <summary>When the replica has joined the list, by its own clock.</summary>
+    public DateTimeOffset? JoinedAt { get; init; }
+
+    /// <summary>An operator's command that the replica has not read yet: true takes it out, and false puts it back.</summary>
+    public bool? TakeOut { get; init; }
+
+    /// <summary>A replica that has not responded by then is silent.</summary>
+    public static TimeSpan MaxResponseTime(int replicas) => IdlePoll + (ResponseTime * PaceOf(replicas));
+
+    /// <summary>Whether each other replica has had the time to find the list since this one joined it.</summary>
+    public bool HasOutlastedPoll(DateTimeOffset now) => IsOlder(JoinedAt, MaxResponseTime(replicas: 1), now);
+
     public bool IsExpired(DateTimeOffset now) => IsOlder(RequestedAt, Retention, now);
 
     /// <param name="now">The reader's clock.</param>

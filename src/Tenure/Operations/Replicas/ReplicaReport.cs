@@ -27,6 +27,14 @@ internal sealed record ReplicaReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ReportedApplication? Declares { get; init; }
 
+    /// <summary>The elections that it leads or waits for. An earlier version leaves this and the next two null in all reports.</summary>
+    public ReportedCandidacy[]? Candidacies { get; init; }
+
+    public bool? IsTakenOut { get; init; }
+
+    /// <summary>False if it only observes, or only shows the page.</summary>
+    public bool? HasWork { get; init; }
+
     /// <summary>Nothing reads it, but version 0.1.1365 takes a list for damaged if a report lacks it.</summary>
     public string[] FailedJobs { get; } = [];
 
@@ -35,6 +43,7 @@ internal sealed record ReplicaReport(
         Names = [.. Names.Take(Math.Max(1, items))],
         Problems = [.. Problems.Take(items)],
         Leaderships = [.. Leaderships.Take(items)],
+        Candidacies = Candidacies?.Take(items).ToArray(),
         Refused = [.. Refused.Take(items)],
         Declares = Declares?.WithAtMost(items),
     };
@@ -43,6 +52,7 @@ internal sealed record ReplicaReport(
     public bool HasSameState(ReplicaReport other) =>
         Problems.Select(KeyOf).SequenceEqual(other.Problems.Select(KeyOf))
         && Leaderships.SequenceEqual(other.Leaderships)
+        && IsTakenOut == other.IsTakenOut
         && Refused.SequenceEqual(other.Refused)
         && (Declares?.Findings ?? []).SequenceEqual(other.Declares?.Findings ?? []);
 
@@ -50,7 +60,7 @@ internal sealed record ReplicaReport(
     public bool IsValid()
     {
         object?[] items = [.. Names, .. Problems, .. Leaderships, .. Refused, .. Declares?.Works ?? [], .. Declares?.Findings ?? []];
-        return Names.Length > 0 && items.All(item => item is not null);
+        return Names.Length > 0 && items.Concat(Candidacies ?? []).All(item => item is not null);
     }
 
     private static (string, string, bool) KeyOf(ReportedProblem problem) => (problem.Name, problem.Kind, problem.Message is null);
@@ -59,5 +69,7 @@ internal sealed record ReplicaReport(
 /// <param name="Name">The election, group or job set.</param>
 /// <param name="Message">Null if it may quote an exception, and the user has not allowed to store that.</param>
 internal sealed record ReportedProblem(string Name, string Kind, string? Message);
+
+internal sealed record ReportedCandidacy(string Election, string CandidateId);
 
 internal sealed record ReportedLeadership(string Election, long Token, DateTimeOffset Since);

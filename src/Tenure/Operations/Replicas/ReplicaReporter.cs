@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Numerics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -7,15 +8,17 @@ using Microsoft.Extensions.Logging;
 namespace Tenure.Replicas;
 
 /// <summary>
-/// Keeps a host's entry in the <see cref="ReplicaDocument"/> of each of its applications, or else in that of one election, if there is a
-/// dashboard. It writes only after a change or a request. Its failures reach neither a work nor the health check.
+/// Keeps a host's entry in each existing <see cref="ReplicaDocument"/> of its <see cref="LocalReplica.QueriedOwners"/>, or else in that of
+/// one election. It writes only after a change or a request. Its failures reach neither a work nor the health check.
 /// </summary>
 internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
 {
-    /// <summary>A dashboard usually comes with a deployment, so the search for its list soon becomes rare.</summary>
-    private static readonly TimeSpan MinSearchPause = TimeSpan.FromSeconds(5);
+    /// <summary>A dashboard usually comes with a deployment, so the search for its other lists slows down to one in so many polls.</summary>
+    private const int MaxPollsPerSearch = 64;
 
-    private static readonly TimeSpan MaxSearchPause = TimeSpan.FromMinutes(10);
+    /// <summary>The host's campaigns have begun by then.</summary>
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>How long a backend that does not respond can delay the stop.</summary>
@@ -58,30 +61,28 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
     private async Task RunAsync(CancellationToken stopping)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, _disposed.Token);
-        TimeSpan pause = HasDashboard ? TimeSpan.Zero : MinSearchPause;
-        while (await _runtime.TryDelayAsync(pause, ended.Token))
+        TimeSpan pause = HasDashboard ? TimeSpan.Zero : FirstPause;
+        for (int poll = 1; await _runtime.TryDelayAsync(pause, ended.Token); poll++)
         {
+            bool isSearching = _joined.IsEmpty && (HasDashboard || BitOperations.IsPow2(poll) || poll % MaxPollsPerSearch == 0);
+
             // Describing thousands of jobs must not hold up the threads that renew leases.
-            await await _runtime.RunBlocking(() => PollAsync(ended.Token));
-            if (_joined.IsEmpty) pause = (pause + pause + MinSearchPause).AtMost(MaxSearchPause);
-            else pause = Stopwatch.GetElapsedTime(_requestedAt) < ReplicaEntry.ActiveTime ? ReplicaEntry.ActivePoll : ReplicaEntry.IdlePoll;
+            await await _runtime.RunBlocking(() => PollAsync(isSearching, ended.Token));
+            pause = Stopwatch.GetElapsedTime(_requestedAt) < ReplicaEntry.ActiveTime ? ReplicaEntry.ActivePoll : ReplicaEntry.IdlePoll;
         }
 
         foreach (HostedElection owner in _joined.Keys) await TryAsync(owner, LeaveAsync, _disposed.Token);
     }
 
-    private async Task PollAsync(CancellationToken ended)
+    private async Task PollAsync(bool isSearching, CancellationToken ended)
     {
-        // A host without work has nothing to report.
-        if (!HasDashboard && Replica.Hosted.All(hosted => hosted.Registration.Workload is null)) return;
-        bool isSearching = _joined.IsEmpty;
-        foreach (HostedElection owner in Replica.ListOwners)
+        HashSet<HostedElection> polled = [.. Replica.QueriedOwners, .. _joined.Keys];
+        foreach (HostedElection owner in Replica.ListOwners.Union(polled))
         {
             // Repeated refusals would fill an audit log.
-            bool isRefused = _refused.Contains(owner.Name) && !_hasReported;
-            if (!HasDashboard && (isRefused || owner.Registration is { Workload: null, IsApplication: false })) continue;
-            bool reports = _joined.IsEmpty || _joined.ContainsKey(owner) || owner.Registration.IsApplication;
-            if (reports) await TryAsync(owner, ReportAsync, ended);
+            if (_refused.Contains(owner.Name) && !HasDashboard && !_hasReported) continue;
+            bool mayJoin = isSearching && _joined.IsEmpty && (HasDashboard || owner.Registration.Workload is not null);
+            if (mayJoin || polled.Contains(owner)) await TryAsync(owner, ReportAsync, ended);
             else if (HasDashboard && isSearching) await TryAsync(owner, CreateAsync, ended);
         }
     }
@@ -126,6 +127,8 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
 
             DateTimeOffset now = Replica.Now;
             ReplicaEntry? own = seen.State.FirstOrDefault(IsOwn);
+            if (own?.TakeOut is { } isTakenOut) Replica.Control!.Set(isTakenOut, "an operator");
+
             // Only a replica that joins drops entries. With a wrong clock, it would otherwise do so at each response.
             ReplicaEntry[] others = [.. seen.State.Where(entry => own is null ? !entry.IsExpired(now) : !IsOwn(entry))];
             bool othersWantMessages =
@@ -135,12 +138,13 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
                 Declares = owner.Registration.IsApplication ? Replica.DescribeApplication(owner).WithAtMost(ReplicaReport.MaxItems) : null,
             };
             bool isRequested = own is not { RequestedAt: null };
-            if (others.Length >= ReplicaDocument.MaxEntries || (!isRequested && written?.HasSameState(report) == true)) return null;
+            bool isCurrent = own is { RequestedAt: null, Report.Candidacies: not null } && written?.HasSameState(report) == true;
+            if (others.Length >= ReplicaDocument.MaxEntries || isCurrent) return null;
             if (isRequested) _requestedAt = Stopwatch.GetTimestamp();
 
             // A new replica may replace a crashed one, which then expires even if nobody opens the page.
             if (written is null) others = [.. others.Select(entry => entry.WithRequest(now))];
-            return [.. others, new(report, own?.RequestedAt ?? own?.AliveAt ?? now, RequestedAt: null)];
+            return [.. others, new(report, own?.RequestedAt ?? own?.AliveAt ?? now, RequestedAt: null) { JoinedAt = own?.JoinedAt ?? now }];
         }
     }
 

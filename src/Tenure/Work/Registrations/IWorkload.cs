@@ -32,6 +32,9 @@ internal interface IWorkload
     /// <summary>Returns why a fence could never serve its tokens, or null. The host then does not start.</summary>
     string? ProblemOf(IFence fence) => null;
 
-    /// <summary>Runs from the host's startup until the token is cancelled. Any other exception stops the host.</summary>
+    /// <summary>Runs until the token is cancelled, and again when the host is put back. Any other exception stops the host.</summary>
     Task RunAsync(HostedElection hosted, CancellationToken stopping);
+
+    /// <summary>Runs instead while the host is taken out. It writes nothing, and raises a problem if no other host does the work.</summary>
+    Task ObserveAsync(HostedElection hosted, CancellationToken over) => hosted.Election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, over);
 }

@@ -13,6 +13,9 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
 
     public IEnumerable<string> ProblemKinds => [.. JobFinding.Kinds, SourceFailing, CatalogFailing, RetentionFailing];
 
+    /// <summary>The overdue jobs among those that a host which is taken out has read last; null if there is none.</summary>
+    public ElectionProblem? Unattended { get; private set; }
+
     private long Grace => dispatcher.Grace;
 
     /// <summary>The jobs of a source have no timestamps, because each would be a time series.</summary>
@@ -37,8 +40,16 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         void Add(JobProblem problem, string message) => findings = [.. findings, new(problem, message)];
     }
 
+    public void Observed(JobSnapshot[] jobs)
+    {
+        (string, string)[] late = [.. jobs.Where(job => JobVerdict.Of(job.State, dispatcher.Now, Grace).IsUnattended)
+            .Select(job => (job.Name, "the job is overdue, and this replica does not run it"))];
+        Unattended = late is [] ? null : new(JobFinding.Overdue, Summarize(late)) { IsTolerated = toleratesFailedJobs };
+    }
+
     public WorkloadStatus GetStatus()
     {
+        if (dispatcher.Set.Context.Family.IsTakenOut && dispatcher.StoppedSince is not null) return new(Unattended is { } late ? [late] : []);
         TrackedJob[] jobs = dispatcher.GetJobs();
         bool isUnreachable = dispatcher.Set.Health.ServiceError is not null;
         IEnumerable<ElectionProblem> ofJobs =

@@ -162,7 +162,7 @@ internal sealed partial class JobDispatcher
         Journal.Started(GetJobs().Select(job => job.Definition), _sources, FitSlotsToPool());
         Set.Peers?.Join();
         foreach (ScheduleList source in _sources) source.Start(stopping);
-        await using CancellationTokenRegistration stopped = stopping.Register(() => _stopping.TrySetResult());
+        await using CancellationTokenRegistration stopped = stopping.Register(MarkStopped);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using Activity untraced = Untraced.Start();
         CancellationToken token = over.Token;
@@ -181,6 +181,7 @@ internal sealed partial class JobDispatcher
         Task[] visits;
         lock (_gate) visits = [.. _visits.Values];
         await Task.WhenAll([.. visits, Catalog.FlushAsync()]);
+        MarkStopped();
         long ended = Now;
         lock (_gate) _stoppedSince = ended;
         if (!stopping.IsCancellationRequested) await first;
@@ -212,6 +213,9 @@ internal sealed partial class JobDispatcher
             foreach (TrackedJob job in GetJobs().Where(job => job.Definition.Whole == whole)) RequestRead(job.Name);
         }
     }
+
+    /// <summary>Completes <see cref="Stopping"/>, also for a dispatcher that never runs.</summary>
+    public void MarkStopped() => _stopping.TrySetResult();
 
     public void Wake() => _wake.Post(null);
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Tenure.Protocols.Schedules;
@@ -7,6 +8,9 @@ namespace Tenure.Jobs;
 /// <summary>A <see cref="JobSetWorkload"/> in one container. It checks the application's jobs, and gives them to a dispatcher.</summary>
 internal sealed class HostedJobSet
 {
+    /// <summary>How many jobs a host that is taken out reads in each lease duration.</summary>
+    private const int ObservedJobs = 20;
+
     private readonly HostedElection _hosted;
     private readonly JobSetWorkload _workload;
 
@@ -15,40 +19,22 @@ internal sealed class HostedJobSet
     {
         _hosted = hosted;
         _workload = workload;
-        JobSetOptions options = hosted.Services.OptionsOf<JobSetOptions>(hosted.Name);
-        Dispatcher = new JobDispatcher(hosted.Election, hosted, options, hosted.Clock)
-        {
-            SetsOfHost = Registration.AllIn(hosted.Services).Count(each => each.Workload is JobSetWorkload),
-        };
-
         Dictionary<string, string> names = NamesOfOtherWork();
-        List<JobDefinition> definitions = [];
         foreach (JobRegistration job in workload.Jobs.Values)
         {
             JobDefinition definition = Define(job, workload.OptionsOf(job));
             BrokenOptionsException.ThrowIfAny(job.Name, definition.Options, ClaimNames(definition, workload, names));
             if (hosted.FurtherFences.Contains(job.Name)) definition = WithFixedName(definition);
-            bool readsSchedule = workload.Schedules.ContainsKey(job.Name);
-            if (readsSchedule || workload.TenantSchedules.ContainsKey(job.Name)) definition = definition with { IsEditable = true };
-            if (readsSchedule || definition.HasTenants) Dispatcher.AddSource(definition, token => ListAsync(definition, token));
-
-            Declared.Add(job.Name, definition);
-
-            // Until its schedule has been read, the declared one must not start a tick.
-            if (!definition.HasTenants) definitions.Add(readsSchedule ? definition with { Plan = null } : definition);
+            bool isEditable = workload.Schedules.ContainsKey(job.Name) || workload.TenantSchedules.ContainsKey(job.Name);
+            Declared.Add(job.Name, isEditable ? definition with { IsEditable = true } : definition);
         }
 
-        Dispatcher.Update(definitions, dropped: []);
-        Monitor = new JobSetMonitor(Dispatcher, toleratesFailedJobs: !workload.FailedJobsDegradeHealth);
-        hosted.Election.Health.SetMonitor(Monitor);
-
-        Task<IEnumerable<NamedSchedule>> ListAsync(JobDefinition job, CancellationToken abandoned) =>
-            SourceScope.ReadAsync(hosted, (scope, token) => workload.ReadSchedulesAsync(job, scope, token), abandoned);
+        CreateDispatcher();
     }
 
-    public JobDispatcher Dispatcher { get; }
+    public JobDispatcher Dispatcher { get; private set; }
 
-    public JobSetMonitor Monitor { get; }
+    public JobSetMonitor Monitor { get; private set; }
 
     /// <summary>The jobs of the application's code, also the disabled ones. That of a tenant job is its template.</summary>
     public Dictionary<string, JobDefinition> Declared { get; } = [];
@@ -56,14 +42,49 @@ internal sealed class HostedJobSet
     /// <inheritdoc cref="JobDispatcher.RunAsync"/>
     public Task RunAsync(CancellationToken stopping)
     {
-        _ = _hosted.Election.Runtime.Run(() => new JobAlarm(Dispatcher, Monitor).RunAsync(stopping));
+        if (Dispatcher.Stopping.IsCompleted) CreateDispatcher();
+        JobAlarm alarm = new(Dispatcher, Monitor);
+        _ = _hosted.Election.Runtime.Run(() => alarm.RunAsync(stopping));
         return Dispatcher.RunAsync(stopping);
+    }
+
+    /// <summary>Reads the jobs in turn, and reports overdue ones. A dispatcher would also store this host's schedules.</summary>
+    public async Task ObserveAsync(CancellationToken over)
+    {
+        Dispatcher.MarkStopped();
+        CreateDispatcher();
+        Dispatcher.MarkStopped();
+        LeaderElection set = _hosted.Election;
+        await set.Runtime.RepeatAsync<LeaderElectionException>(ReadAllAsync, FailedAsync, set.Options.RetryDelay, over);
+
+        async Task ReadAllAsync()
+        {
+            foreach (string[] names in (await new JobCatalog(set).ReadNamesAsync(over)).Chunk(ObservedJobs).DefaultIfEmpty([]))
+            {
+                do
+                {
+                    Monitor.Observed([.. (await JobListing.OfAsync(set, names, over)).Jobs.Where(IsEnabled)]);
+                    Dispatcher.Journal.StoreResponded();
+                    await set.Runtime.DelayAsync(set.Options.LeaseDuration, over);
+                }
+                while (Monitor.Unattended is not null);
+            }
+        }
+
+        bool IsEnabled(JobSnapshot job) =>
+            (Declared.GetValueOrDefault(job.Name) ?? Declared.GetValueOrDefault(TenantJobName.Split(job.Name).Source))?.Plan is not null;
+
+        Task FailedAsync(LeaderElectionException exception)
+        {
+            Dispatcher.Journal.CatalogFailed(exception);
+            return Task.CompletedTask;
+        }
     }
 
     /// <summary>Reads all sources, and returns the first job whose schedule has changed, and is not valid.</summary>
     /// <exception cref="InvalidOperationException">A source has failed.</exception>
     public async Task<JobDefinition?> RefreshAsync(CancellationToken cancellationToken) =>
-        (await ReadAsync(Dispatcher.Sources, cancellationToken))?.SelectMany(read => read.Rejected).FirstOrDefault();
+        (await ReadAsync(_ => true, cancellationToken))?.SelectMany(read => read.Rejected).FirstOrDefault();
 
     /// <summary>Reads only one job's source, so that no other can fail the call. Returns the job, if this host has it.</summary>
     /// <exception cref="InvalidOperationException">The source has failed, or this host has no such job.</exception>
@@ -72,17 +93,45 @@ internal sealed class HostedJobSet
         string name = Dispatcher.Find(job)?.Name ?? job;
         string ofTenants = TenantJobName.Split(name).Source;
         ScheduleList[] sources = [.. Dispatcher.Sources.Where(source => source.Name == name || source.Name == ofTenants)];
-        if (await ReadAsync(sources, cancellationToken) is null) return null;
+        if (await ReadAsync(sources.Contains, cancellationToken) is null) return null;
         return sources.FirstOrDefault()?.Find(name) ?? Dispatcher.Find(name)?.Definition ?? throw new InvalidOperationException(
             $"Job set '{_hosted.Name}' has no job '{OneLine.Of(job)}'. Check its name, and that UseTenants lists its tenant.");
     }
 
-    /// <summary>Returns null at once if the host has not started or has stopped. It reads its sources when it starts.</summary>
-    private async Task<SourceRead[]?> ReadAsync(IEnumerable<ScheduleList> sources, CancellationToken cancellationToken)
+    /// <summary>Each run gets a new dispatcher, because the tenants and schedules of an earlier one may be days old.</summary>
+    [MemberNotNull(nameof(Dispatcher), nameof(Monitor))]
+    private void CreateDispatcher()
     {
+        JobDispatcher dispatcher = new(_hosted.Election, _hosted, _hosted.Services.OptionsOf<JobSetOptions>(_hosted.Name), _hosted.Clock)
+        {
+            SetsOfHost = Registration.AllIn(_hosted.Services).Count(each => each.Workload is JobSetWorkload),
+        };
+        List<JobDefinition> definitions = [];
+        foreach (JobDefinition job in Declared.Values)
+        {
+            bool readsSchedule = _workload.Schedules.ContainsKey(job.Name);
+            if (readsSchedule || job.HasTenants) dispatcher.AddSource(job, token => ListAsync(job, token));
+
+            // Until its schedule has been read, the declared one must not start a tick.
+            if (!job.HasTenants) definitions.Add(readsSchedule ? job with { Plan = null } : job);
+        }
+
+        dispatcher.Update(definitions, dropped: []);
+        Dispatcher = dispatcher;
+        Monitor = new JobSetMonitor(dispatcher, toleratesFailedJobs: !_workload.FailedJobsDegradeHealth);
+        _hosted.Election.Health.SetMonitor(Monitor);
+
+        Task<IEnumerable<NamedSchedule>> ListAsync(JobDefinition job, CancellationToken abandoned) =>
+            SourceScope.ReadAsync(_hosted, (scope, token) => _workload.ReadSchedulesAsync(job, scope, token), abandoned);
+    }
+
+    /// <summary>Returns null at once unless the set runs. It reads its sources when it starts.</summary>
+    private async Task<SourceRead[]?> ReadAsync(Func<ScheduleList, bool> isChosen, CancellationToken cancellationToken)
+    {
+        JobDispatcher dispatcher = Dispatcher;
         if (_hosted.Services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.IsCancellationRequested == false) return null;
-        Task<SourceRead[]> reads = Task.WhenAll(sources.Select(source => source.ReadNowAsync()));
-        if (await Task.WhenAny(reads, Dispatcher.Stopping).WaitAsync(cancellationToken) != reads) return null;
+        Task<SourceRead[]> reads = Task.WhenAll(dispatcher.Sources.Where(isChosen).Select(source => source.ReadNowAsync()));
+        if (await Task.WhenAny(reads, dispatcher.Stopping).WaitAsync(cancellationToken) != reads) return null;
         if (Array.Find(await reads, read => read.Failure is not null) is not { Failure: { } failure } failed) return await reads;
         throw new InvalidOperationException(
             $"Job set '{_hosted.Name}': the source of '{failed.Job}' has failed: {failure.Message}", failure);

@@ -53,6 +53,8 @@ internal sealed class JobSetWorkload : IWorkload
         hosted.GetService<HostedJobSet>().RunAsync,
         stopping);
 
+    public Task ObserveAsync(HostedElection hosted, CancellationToken over) => hosted.GetService<HostedJobSet>().ObserveAsync(over);
+
     /// <exception cref="BrokenOptionsException">An option breaks a rule.</exception>
     public ScheduleOptions OptionsOf(JobRegistration job)
     {
