@@ -157,11 +157,4 @@ public sealed class ReplicaTests
     private LeaderElectionBuilder Join(WebApplicationBuilder builder, string election, Func<Exception?>? failure = null) => builder.Services
         .AddLeaderElection(election)
         .UseRecords((_, name) => new FailingRecord(_store.Open(name), name.EndsWith(Key, StringComparison.Ordinal) ? failure : null));
-
-    private sealed class ShiftedClock : TimeProvider
-    {
-        public int Minutes { get; set; }
-
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddMinutes(Minutes);
-    }
 }

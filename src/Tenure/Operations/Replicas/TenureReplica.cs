@@ -20,7 +20,7 @@ public sealed class TenureReplica : IDisposable
     private readonly IDisposable? _reloads;
     private CancellationTokenSource _changed = new();
     private volatile bool _isTakenOut;
-    private string? _configured;
+    private bool? _configured;
 
     internal TenureReplica(IServiceProvider services)
     {
@@ -113,7 +113,8 @@ public sealed class TenureReplica : IDisposable
         string? text = configuration[Key];
         if (string.IsNullOrEmpty(text)) return true;
         if (!bool.TryParse(text, out bool isTakenOut)) return false;
-        if (Interlocked.Exchange(ref _configured, text) != text) Set(isTakenOut, Key);
+        if (_configured != isTakenOut) Set(isTakenOut, Key);
+        _configured = isTakenOut;
         return true;
     }
 }

@@ -1,0 +1,90 @@
+using System.Net.Http.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Tenure.Manual.Tests.Work;
+
+/// <summary>Runs the examples of docs/library/replicas.md unchanged, on Kestrel and SQLite.</summary>
+public sealed class ReplicasPageTests : IDisposable
+{
+    private readonly ManualPage _page = new("docs/library/replicas.md");
+    private readonly ShopDatabase _shop = new();
+    private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _shop.Dispose();
+    }
+
+    [Fact]
+    public void The_examples_are_the_code_of_these_tests() => _page.ShouldHaveItsCodeInThisFile();
+
+    [Fact]
+    public async Task A_replica_that_is_put_back_waits_behind_its_successor()
+    {
+        await using WebApplication blue = await StartLeaderAsync("blue-1"), green = await StartAsync("green-1");
+
+        (await _client.PostAsync($"{blue.Urls.Single()}/admin/take-out", content: null)).EnsureSuccessStatusCode();
+        StatusOf(blue).IsLeader.ShouldBeFalse();
+        await Eventually.IsTrueAsync("the other leads", () => StatusOf(green).IsLeader);
+        (await _client.PostAsync($"{blue.Urls.Single()}/admin/put-back", content: null)).EnsureSuccessStatusCode();
+
+        CandidateInfo[] candidates = (await _client.GetFromJsonAsync<CandidateInfo[]>($"{blue.Urls.Single()}/admin/candidates"))!;
+        candidates.Select(candidate => (candidate.CandidateId, candidate.IsLeader)).ShouldBe([("green-1", true), ("blue-1", false)]);
+    }
+
+    [Fact]
+    [Trait("Category", "All")]
+    public async Task The_command_lists_the_replicas_and_swaps_them()
+    {
+        await using WebApplication blue = await StartLeaderAsync("blue-1"), green = await StartAsync("green-1", takenOut: true);
+        string elections = _shop.Context.Database.GetConnectionString()!.Replace("shop.db", "shop.tenure.db", StringComparison.Ordinal);
+        using TempFolder folder = new();
+        Dictionary<string, string> variables = new() { ["DATABASE"] = elections };
+
+        CommandOutput swapped = await _page.RunShellAsync(0, folder.FullName, variables);
+        CommandOutput listed = await _page.RunShellAsync(1, folder.FullName, variables);
+        CommandOutput ofWork = await TenureCommand.RunAsync("replicas", "relay", "--connection", elections, "--json");
+        CommandOutput unknown = await TenureCommand.RunAsync("replicas", "shop", "--connection", elections, "--take-out", "red-1");
+        CommandOutput last = await TenureCommand.RunAsync("replicas", "shop", "--connection", elections, "--take-out", "green-1");
+
+        swapped.Lines.ShouldBe(["'green-1' is put back", "'blue-1' is taken out"], swapped.ErrorText);
+        listed.Lines.Single(line => line.Contains("blue-1", StringComparison.Ordinal)).ShouldContain("yes");
+        ofWork.Lines[0].ShouldEndWith("""true,"leads":[],"waits":[]}""");
+        ofWork.Lines[1].ShouldEndWith("""false,"leads":["relay"],"waits":[]}""");
+        (unknown.ExitCode, last.ExitCode).ShouldBe((2, 0));
+        last.ErrorText.ShouldContain("nothing runs");
+    }
+
+    private static ILeaderStatus StatusOf(WebApplication app) => app.Services.GetRequiredService<ILeaderStatus>();
+
+    private async Task<WebApplication> StartLeaderAsync(string name)
+    {
+        WebApplication app = await StartAsync(name);
+        await Eventually.IsTrueAsync("it leads", () => StatusOf(app).IsLeader);
+        return app;
+    }
+
+    private async Task<WebApplication> StartAsync(string name, bool takenOut = false)
+    {
+        WebApplicationBuilder builder = _shop.NewReplica();
+        builder.Configuration["Tenure:TakenOut"] = $"{takenOut}";
+        builder.Services.ConfigureAll<LeaderElectionOptions>(options => options.CandidateId = name);
+        builder.Services.AddAuthorizationBuilder().AddPolicy("operator", policy => policy.RequireAssertion(_ => true));
+        builder.Services.AddTenure<ShopContext>("shop")
+            .RunWhileLeader<ShopContext>("relay", (_, token) => Task.Delay(Timeout.Infinite, token));
+        WebApplication app = builder.Build();
+
+        var admin = app.MapGroup("/admin").RequireAuthorization("operator");
+        admin.MapPost("/take-out", (TenureReplica replica, CancellationToken token) => replica.TakeOutAsync(token));
+        admin.MapPost("/put-back", (TenureReplica replica) => replica.PutBack());
+
+        admin.MapGet("/candidates", ([FromKeyedServices("relay")] ILeaderStatus status, CancellationToken token) =>
+            status.GetCandidatesAsync(token));
+
+        await app.StartAsync();
+        return app;
+    }
+}
