@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using Spectre.Console;
 using Tenure.Cli.Backends;
 using Tenure.Cli.Output;
 using Tenure.Jobs;
@@ -33,8 +32,7 @@ internal static class ReplicasCommand
         using LeaderElection owner = election.OpenJob(await FindOwnerAsync(election, cancellationToken));
         ReplicaQuery query = new(owner, TimeProvider.System);
         ReplicaReport[] reports = await query.GetReportsAsync(cancellationToken);
-        if (reports is [])
-            throw new CommandFailedException($"no .NET host of '{election.Name}' responds {service.Place(parsed)}");
+        if (reports is []) throw new CommandFailedException($"no .NET host of '{election.Name}' responds {service.Place(parsed)}");
         if ((takeOut ?? putBack) is { } name)
         {
             ReplicaReport changed = await SetAsync(query, Find(reports, name), isTakenOut: takeOut is not null, cancellationToken);
@@ -42,8 +40,10 @@ internal static class ReplicasCommand
             Report.Line(json, $"'{OneLine.Of(changed.Names[0])}' is {(takeOut is null ? "put back" : "taken out")}", values);
             reports = [.. reports.Where(report => report.Id != changed.Id), changed];
         }
-        else if (json) Array.ForEach(reports, report => Report.Json(Values(report)));
-        else Terminal.Create().Write(Draw(reports));
+        else
+        {
+            foreach (ReplicaReport report in reports) Print(report, json);
+        }
 
         if (reports.Any(report => report.IsTakenOut == true) && !reports.Any(report => report is { HasWork: true, IsTakenOut: false }))
             Warning.Say("nothing runs: all replicas are taken out");
@@ -84,31 +84,21 @@ internal static class ReplicasCommand
         throw new CommandFailedException($"'{OneLine.Of(replica.Names[0])}' no longer responds; the change may still take effect");
     }
 
-    private static IEnumerable<string> Leads(ReplicaReport report) => report.Leaderships.Select(leadership => leadership.Election);
-
-    private static IEnumerable<string> Waits(ReplicaReport report) => report.Candidacies!.Select(own => own.Election).Except(Leads(report));
-
-    private static JsonObject Values(ReplicaReport report) => new()
+    private static void Print(ReplicaReport report, bool json)
     {
-        ["replica"] = report.Names[0],
-        ["id"] = $"{report.Id}",
-        ["version"] = report.Version,
-        ["tenureVersion"] = report.TenureVersion,
-        ["takenOut"] = report.IsTakenOut,
-        ["leads"] = new JsonArray([.. Leads(report).Select(name => JsonValue.Create(name))]),
-        ["waits"] = new JsonArray([.. Waits(report).Select(name => JsonValue.Create(name))]),
-    };
-
-    private static Table Draw(ReplicaReport[] reports)
-    {
-        Table table = new Table().RoundedBorder().AddColumns("replica", "version", "taken out", "leads", "waits for");
-        foreach (ReplicaReport report in reports)
+        string[] leads = [.. report.Leaderships.Select(leadership => leadership.Election)];
+        string[] waits = [.. report.Candidacies!.Select(candidacy => candidacy.Election).Except(leads)];
+        string[] roles = [.. leads.Select(name => $"leads '{name}'"), .. waits.Select(name => $"waits for '{name}'")];
+        string state = string.Join(", ", roles.Prepend(report.IsTakenOut == true ? "is taken out" : "runs"));
+        Report.Line(json, OneLine.Of($"'{report.Names[0]}' (version {report.Version}) {state}"), new()
         {
-            string isOut = report.IsTakenOut == true ? "yes" : "";
-            string[] cells = [report.Names[0], report.Version, isOut, string.Join(", ", Leads(report)), string.Join(", ", Waits(report))];
-            table.AddRow([.. cells.Select(cell => OneLine.Of(cell).EscapeMarkup())]);
-        }
-
-        return table;
+            ["replica"] = report.Names[0],
+            ["id"] = $"{report.Id}",
+            ["version"] = report.Version,
+            ["tenureVersion"] = report.TenureVersion,
+            ["takenOut"] = report.IsTakenOut,
+            ["leads"] = new JsonArray([.. leads.Select(name => JsonValue.Create(name))]),
+            ["waits"] = new JsonArray([.. waits.Select(name => JsonValue.Create(name))]),
+        });
     }
 }

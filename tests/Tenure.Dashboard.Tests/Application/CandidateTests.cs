@@ -58,9 +58,9 @@ public sealed class CandidateTests
         return [.. candidates.Select(candidate => candidate.IsLeader ? $"{candidate.CandidateId} leads" : candidate.CandidateId)];
     }
 
-    private Task<Replica> StartAsync(string name, Action<LeaderElectionBuilder> add, Func<Exception?>? failure = null) => Replica.StartAsync(
+    private Task<Replica> StartAsync(string name, Action<LeaderElectionBuilder> add, Func<Exception?>? error = null) => Replica.StartAsync(
         builder => add(builder.Services.AddLeaderElection("relay").UseRecords((_, record) =>
-            record.EndsWith(Key, StringComparison.Ordinal) ? new FailingRecord(_lists.Open(record), failure) : _leases.Open(record))),
+            record.EndsWith(Key, StringComparison.Ordinal) ? new FailingRecord(_lists.Open(record), error) : _leases.Open(record))),
         map: _ => { },
         name);
 }

@@ -40,12 +40,14 @@ public sealed class SlotTests(ITestOutputHelper output) : IDisposable
             from slot in (WebApplication[])[blue, green] from path in paths select SendAsync(slot.Urls.Single() + path, over.Token));
 
         (await LastIdAsync(server, "slot = 'green'")).ShouldBe(0);
-        foreach ((WebApplication idle, WebApplication live) in (ValueTuple<WebApplication, WebApplication>[])
-            [(blue, green), (green, blue), (blue, green)])
+        for (int swap = 0; swap < 3; swap++)
         {
+            (WebApplication idle, WebApplication live) = swap == 1 ? (green, blue) : (blue, green);
             live.Services.GetRequiredService<TenureReplica>().PutBack();
-            await Eventually.IsTrueAsync("it owns a tenant", () =>
-                Tenants.Any(tenant => live.Services.GetRequiredKeyedService<PartitionGroup>("imports").FindLeadership(tenant) is not null));
+
+            // The last swap does not wait, so the group is empty for a moment.
+            PartitionGroup group = live.Services.GetRequiredKeyedService<PartitionGroup>("imports");
+            if (swap < 2) await Eventually.IsTrueAsync("it has joined", () => group.Self is not null);
             await idle.Services.GetRequiredService<TenureReplica>().TakeOutAsync().WaitAsync(Eventually.Deadline);
             string ofIdle = $"slot = '{idle.Configuration["Slot"]}'";
             long last = await LastIdAsync(server, ofIdle);

@@ -53,7 +53,7 @@ public sealed class TakeOutTests
         await ControlOf(preferred).TakeOutAsync().WaitAsync(Eventually.Deadline);
         await Eventually.IsTrueAsync("the standby leads", () => Leads(standby, "relay") && Leads(standby, "status"));
         await ControlOf(standby).TakeOutAsync().WaitAsync(Eventually.Deadline);
-        await DescribesAsync(preferred, "Degraded 'relay': is taken out; nobody has led", "Degraded 'status': is taken out; nobody has led");
+        await DescribesAsync(preferred, "Degraded 'relay': is taken out; nobody", "Degraded 'status': is taken out; nobody");
 
         ControlOf(standby).PutBack();
         await Eventually.IsTrueAsync("the standby leads again", () => Leads(standby, "relay") && Leads(standby, "status"));

@@ -1,16 +1,17 @@
-using System.Net.Http.Json;
+using System.Data.Common;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
 
 namespace Tenure.Manual.Tests.Work;
 
-/// <summary>Runs the examples of docs/library/replicas.md unchanged, on Kestrel and SQLite.</summary>
+/// <summary>Runs the examples of docs/library/replicas.md unchanged, on Kestrel, with SQLite or PostgreSQL.</summary>
 public sealed class ReplicasPageTests : IDisposable
 {
     private readonly ManualPage _page = new("docs/library/replicas.md");
     private readonly ShopDatabase _shop = new();
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
+    private string? _postgres;
 
     public void Dispose()
     {
@@ -39,8 +40,9 @@ public sealed class ReplicasPageTests : IDisposable
     [Trait("Category", "All")]
     public async Task The_command_lists_the_replicas_and_swaps_them()
     {
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        string elections = _postgres = server.ConnectionString;
         await using WebApplication blue = await StartLeaderAsync("blue-1"), green = await StartAsync("green-1", takenOut: true);
-        string elections = _shop.Context.Database.GetConnectionString()!.Replace("shop.db", "shop.tenure.db", StringComparison.Ordinal);
         using TempFolder folder = new();
         Dictionary<string, string> variables = new() { ["DATABASE"] = elections };
 
@@ -51,7 +53,7 @@ public sealed class ReplicasPageTests : IDisposable
         CommandOutput last = await TenureCommand.RunAsync("replicas", "shop", "--connection", elections, "--take-out", "green-1");
 
         swapped.Lines.ShouldBe(["'green-1' is put back", "'blue-1' is taken out"], swapped.ErrorText);
-        listed.Lines.Single(line => line.Contains("blue-1", StringComparison.Ordinal)).ShouldContain("yes");
+        listed.Text.ShouldMatch(@"^'blue-1' \(version .+\) is taken out\n'green-1' \(version .+\) runs, leads 'relay'$");
         ofWork.Lines[0].ShouldEndWith("""true,"leads":[],"waits":[]}""");
         ofWork.Lines[1].ShouldEndWith("""false,"leads":["relay"],"waits":[]}""");
         (unknown.ExitCode, last.ExitCode).ShouldBe((2, 0));
@@ -73,8 +75,9 @@ public sealed class ReplicasPageTests : IDisposable
         builder.Configuration["Tenure:TakenOut"] = $"{takenOut}";
         builder.Services.ConfigureAll<LeaderElectionOptions>(options => options.CandidateId = name);
         builder.Services.AddAuthorizationBuilder().AddPolicy("operator", policy => policy.RequireAssertion(_ => true));
-        builder.Services.AddTenure<ShopContext>("shop")
-            .RunWhileLeader<ShopContext>("relay", (_, token) => Task.Delay(Timeout.Infinite, token));
+        if (_postgres is not null) builder.Services.AddSingleton<DbDataSource>(_ => NpgsqlDataSource.Create(_postgres));
+        TenureBuilder shop = _postgres is null ? builder.Services.AddTenure<ShopContext>("shop") : builder.Services.AddTenure("shop");
+        shop.RunWhileLeader<IServiceProvider>("relay", (_, token) => Task.Delay(Timeout.Infinite, token));
         WebApplication app = builder.Build();
 
         var admin = app.MapGroup("/admin").RequireAuthorization("operator");

@@ -122,7 +122,7 @@ internal sealed class LocalReplica
             [.. Hosted.SelectMany(hosted => hosted.Election.Journal.RefusedWrites?.All() ?? []).OrderByDescending(row => row.Last)],
             WantsMessages)
         {
-            Candidacies = [.. Hosted.Where(IsCandidate).Select(each => new ReportedCandidacy(each.Name, each.Election.Options.CandidateId))],
+            Candidacies = [.. Hosted.Where(IsCandidate).Select(own => new ReportedCandidacy(own.Name, own.Election.Options.CandidateId))],
             IsTakenOut = Control?.IsTakenOut,
             HasWork = Hosted.Any(each => each.Registration is { IsIdle: false, ObservesOnly: false, Workload: not { Leads: false } }),
         };

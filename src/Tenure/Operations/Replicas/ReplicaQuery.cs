@@ -43,8 +43,6 @@ internal sealed class ReplicaQuery(LeaderElection owner, TimeProvider clock)
             seen => requested = [.. seen.State.Where(entry => !entry.IsExpired(now)).Select(entry => entry.WithRequest(now))],
             cancellationToken);
 
-        // In a new list, only the time shows that no further replica will join.
-        bool isComplete = requested.Any(entry => entry.HasOutlastedPoll(now));
         using TimeoutScope timeout = _runtime.StartTimeout(ReplicaEntry.MaxResponseTime(requested.Length), cancellationToken);
         for (Dictionary<Guid, ReplicaReport> responses = []; ;)
         {
@@ -52,6 +50,9 @@ internal sealed class ReplicaQuery(LeaderElection owner, TimeProvider clock)
             ReplicaEntry[] entries = (await _list.ReadAsync(cancellationToken)).State;
             foreach (ReplicaEntry entry in entries.Where(HasResponded)) responses[entry.Report.Id] = entry.Report;
             ILookup<bool, ReplicaEntry> byResponse = entries.ToLookup(entry => responses.ContainsKey(entry.Report.Id));
+
+            // In a new list, only the time shows that no further replica will join.
+            bool isComplete = requested.Any(entry => entry.HasOutlastedPoll(clock.GetUtcNow()));
             bool isAwaited = !isComplete || byResponse[false].Any(entry => entry.StateAt(now, entries.Length) != ReplicaState.Silent);
             if (hasTime && isAwaited) continue;
             return [.. byResponse[true].Select(entry => responses[entry.Report.Id]).OrderBy(each => each.Names[0], StringComparer.Ordinal)];

@@ -13,7 +13,7 @@ namespace Tenure.Replicas;
 /// </summary>
 internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
 {
-    /// <summary>A dashboard usually comes with a deployment, so the search for its other lists slows down to one in so many polls.</summary>
+    /// <summary>A dashboard usually comes with a deployment, so the search for its other lists slows to one in so many polls.</summary>
     private const int MaxPollsPerSearch = 64;
 
     /// <summary>The host's campaigns have begun by then.</summary>

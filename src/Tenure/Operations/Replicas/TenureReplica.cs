@@ -55,8 +55,8 @@ public sealed class TenureReplica : IDisposable
 
     void IDisposable.Dispose() => _reloads?.Dispose();
 
-    /// <param name="source">Who has requested it, for the log.</param>
-    internal void Set(bool isTakenOut, string source)
+    /// <param name="requester">Is only logged.</param>
+    internal void Set(bool isTakenOut, string requester)
     {
         lock (_gate)
         {
@@ -66,8 +66,8 @@ public sealed class TenureReplica : IDisposable
             _ = Interlocked.Exchange(ref _changed, new()).CancelAsync();
         }
 
-        if (isTakenOut) _logger.ReplicaTakenOut(source);
-        else _logger.ReplicaPutBack(source);
+        if (isTakenOut) _logger.ReplicaTakenOut(requester);
+        else _logger.ReplicaPutBack(requester);
     }
 
     /// <summary>Runs a workload while this host takes part, and its observer otherwise.</summary>

@@ -49,7 +49,8 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
 
     public WorkloadStatus GetStatus()
     {
-        if (dispatcher.Set.Context.Family.IsTakenOut && dispatcher.StoppedSince is not null) return new(Unattended is { } late ? [late] : []);
+        if (dispatcher.Set.Context.Family.IsTakenOut && dispatcher.StoppedSince is not null)
+            return new(Unattended is { } late ? [late] : []);
         TrackedJob[] jobs = dispatcher.GetJobs();
         bool isUnreachable = dispatcher.Set.Health.ServiceError is not null;
         IEnumerable<ElectionProblem> ofJobs =
