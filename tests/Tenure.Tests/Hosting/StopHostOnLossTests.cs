@@ -33,6 +33,22 @@ public sealed class StopHostOnLossTests : IDisposable
     }
 
     [Fact]
+    public async Task A_host_that_is_taken_out_stops_only_when_it_is_put_back()
+    {
+        using IHost host = await StartAsync();
+        CancellationToken stopping = host.Get<IHostApplicationLifetime>().ApplicationStopping;
+        _ends.SetResult();
+
+        await host.Get<TenureReplica>().TakeOutAsync().WaitAsync(Eventually.Deadline);
+        Environment.ExitCode.ShouldBe(0);
+        host.Get<TenureReplica>().PutBack();
+
+        await Eventually.IsTrueAsync("the host stops", () => stopping.IsCancellationRequested);
+        await host.StopAsync();
+        _starts.ShouldBe(1);
+    }
+
+    [Fact]
     public async Task A_usual_stop_keeps_its_exit_code()
     {
         using IHost host = await StartAsync();
