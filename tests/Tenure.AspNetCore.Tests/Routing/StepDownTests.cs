@@ -73,7 +73,7 @@ public sealed class StepDownTests : RoutedHosts
     }
 
     [Fact]
-    public async Task A_replica_that_only_forwards_never_answers_for_a_worker_that_has_gone()
+    public async Task A_replica_that_only_forwards_never_responds_for_a_worker_that_has_gone()
     {
         NoticesVacancy = true;
         HostSetup withWork = new("worker") { Elect = election => election.RunWhileLeader((_, _) => Task.CompletedTask) };

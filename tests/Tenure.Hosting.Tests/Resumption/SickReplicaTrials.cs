@@ -33,7 +33,7 @@ public sealed class SickReplicaTrials(ITestOutputHelper output)
         foreach (Way way in Enum.GetValues<Way>())
         {
             (bool IsSame, double Seconds)[] results = await Task.WhenAll(Enumerable.Range(0, Trials).Select(
-                trial => RunAsync(settings with { Name = $"{way}-{trial}".ToLowerInvariant() }, source, new Trial(way), trial)));
+                trial => RunAsync(settings with { Name = $"{way}-{trial}".ToLowerInvariant() }, source, new Trial(way), servers.Starts)));
             double[] times = [.. results.Select(result => result.Seconds).Order()];
             int again = results.Count(result => result.IsSame);
             output.WriteLine(
@@ -42,14 +42,18 @@ public sealed class SickReplicaTrials(ITestOutputHelper output)
         }
     }
 
-    private static async Task<(bool, double)> RunAsync(ReplicaSettings settings, DbDataSource source, Trial trial, int number)
+    private static async Task<(bool, double)> RunAsync(ReplicaSettings settings, DbDataSource source, Trial trial, SemaphoreSlim starts)
     {
-        // The trials neither start together, nor fail in one phase of the polls.
-        await Task.Delay(number * 170);
+        // The trials start in turn, so that they do not all fail at one moment.
+        await starts.WaitAsync();
         IHost[] hosts = [.. "abc".Select(id => Build(settings with { Id = $"{id}" }, source, trial))];
         await Task.WhenAll(hosts.Select(host => host.StartAsync()));
-        string first = await trial.First.Task.WaitAsync(Eventually.Deadline);
-        await Task.Delay(TimeSpan.FromSeconds(4 + Random.Shared.NextDouble()));
+        Leadership first = await trial.First.Task.WaitAsync(Eventually.Deadline);
+        starts.Release();
+
+        // The others stand by when the leader renews its lease.
+        TimeSpan remaining = first.Remaining;
+        await Eventually.IsTrueAsync("a renewal", () => remaining < (remaining = first.Remaining));
 
         Stopwatch gap = Stopwatch.StartNew();
         trial.Sickens.SetResult();
@@ -58,7 +62,7 @@ public sealed class SickReplicaTrials(ITestOutputHelper output)
 
         await Task.WhenAll(hosts.Select(host => host.StopAsync()));
         foreach (IHost host in hosts) host.Dispose();
-        return (first == second, gap.Elapsed.TotalSeconds);
+        return (first.Token.Holder == second, gap.Elapsed.TotalSeconds);
     }
 
     private static IHost Build(ReplicaSettings settings, DbDataSource source, Trial trial)
@@ -72,7 +76,7 @@ public sealed class SickReplicaTrials(ITestOutputHelper output)
 
     private sealed record Trial(Way Way)
     {
-        public TaskCompletionSource<string> First { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<Leadership> First { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TaskCompletionSource<string> Second { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -84,7 +88,7 @@ public sealed class SickReplicaTrials(ITestOutputHelper output)
         protected override async Task ExecuteAsync(CancellationToken stoppingToken)
         {
             Leadership leadership = Leadership.Current!;
-            if (!trial.First.TrySetResult(leadership.Token.Holder))
+            if (!trial.First.TrySetResult(leadership))
             {
                 trial.Second.TrySetResult(leadership.Token.Holder);
                 await Task.Delay(Timeout.Infinite, stoppingToken);

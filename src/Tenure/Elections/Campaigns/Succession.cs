@@ -14,7 +14,8 @@ internal sealed class Succession(LeaderElection election)
 
     /// <summary>A candidate that waits has won by then, also one that has stepped down and has found no successor.</summary>
     /// <remarks>Consul shows no leader during its lock-delay, which is a part of its takeover's delay.</remarks>
-    public TimeSpan MaxVacancy => (TermsOf(election).AfterOwn + TimeSpan.FromSeconds(1)).AtLeast(election.Backend.Capabilities.TakeoverDelay);
+    public TimeSpan MaxVacancy =>
+        (TermsOf(election).AfterOwn + TimeSpan.FromSeconds(1)).AtLeast(election.Backend.Capabilities.TakeoverDelay);
 
     /// <summary>Whether the service had returned in the leadership before the present campaign.</summary>
     public bool HasFinished => _turn.Reason == GiveUp.Finished;
