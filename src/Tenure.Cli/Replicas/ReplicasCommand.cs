@@ -13,13 +13,14 @@ internal static class ReplicasCommand
 {
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly Option<string?> TakeOut = new("--take-out")
+    private static readonly Option<string[]> TakeOut = new("--take-out")
     {
         Description = "Take the replica with this name or id out of all its elections, jobs and groups, until it is put back or restarts.",
         HelpName = "REPLICA",
     };
 
-    private static readonly Option<string?> PutBack = new("--put-back") { Description = "Let it take part again.", HelpName = "REPLICA" };
+    private static readonly Option<string[]> PutBack =
+        new("--put-back") { Description = "Let it take part again. Both can be repeated, and this comes first.", HelpName = "REPLICA" };
 
     public static Command Create() => ElectionPlace.CreateCommand(
         "replicas", "List the .NET hosts that lead or wait, with their versions, or take one out.", RunAsync, TakeOut, PutBack);
@@ -27,27 +28,34 @@ internal static class ReplicasCommand
     private static async Task<int> RunAsync(
         LeaderElection election, ElectionService service, ParseResult parsed, bool json, CancellationToken cancellationToken)
     {
-        (string? takeOut, string? putBack) = (parsed.GetValue(TakeOut), parsed.GetValue(PutBack));
-        if (takeOut is not null && putBack is not null) throw new UsageException("pass either --take-out or --put-back");
         using LeaderElection owner = election.OpenJob(await FindOwnerAsync(election, cancellationToken));
         ReplicaQuery query = new(owner, TimeProvider.System);
         ReplicaReport[] reports = await query.GetReportsAsync(cancellationToken);
         if (reports is []) throw new CommandFailedException($"no .NET host of '{election.Name}' responds {service.Place(parsed)}");
-        if ((takeOut ?? putBack) is { } name)
-        {
-            ReplicaReport changed = await SetAsync(query, Find(reports, name), isTakenOut: takeOut is not null, cancellationToken);
-            JsonObject values = new() { ["replica"] = changed.Names[0], ["takenOut"] = changed.IsTakenOut };
-            Report.Line(json, $"'{OneLine.Of(changed.Names[0])}' is {(takeOut is null ? "put back" : "taken out")}", values);
-            reports = [.. reports.Where(report => report.Id != changed.Id), changed];
-        }
-        else
-        {
-            foreach (ReplicaReport report in reports) Print(report, json);
-        }
+        ReplicaReport[] putBack = FindAll(PutBack), takeOut = FindAll(TakeOut);
+        if (putBack.Intersect(takeOut).FirstOrDefault() is { } both)
+            throw new UsageException($"'{OneLine.Of(both.Names[0])}' cannot be both taken out and put back");
+        await ChangeAsync(putBack, isTakenOut: false);
+        await ChangeAsync(takeOut, isTakenOut: true);
+        if (putBack is [] && takeOut is []) Array.ForEach(reports, report => Print(report, json));
 
         if (reports.Any(report => report.IsTakenOut == true) && !reports.Any(report => report is { HasWork: true, IsTakenOut: false }))
             Warning.Say("nothing runs: all replicas are taken out");
         return ExitCode.Done;
+
+        ReplicaReport[] FindAll(Option<string[]> flag) => [.. (parsed.GetValue(flag) ?? []).Select(name => Find(reports, name)).Distinct()];
+
+        async Task ChangeAsync(ReplicaReport[] replicas, bool isTakenOut)
+        {
+            var changes = replicas.Select(replica => SetAsync(query, replica, isTakenOut, cancellationToken));
+            await foreach (Task<ReplicaReport> change in Task.WhenEach(changes))
+            {
+                ReplicaReport changed = await change;
+                JsonObject values = new() { ["replica"] = changed.Names[0], ["takenOut"] = isTakenOut };
+                Report.Line(json, $"'{OneLine.Of(changed.Names[0])}' is {(isTakenOut ? "taken out" : "put back")}", values);
+                reports = [.. reports.Where(report => report.Id != changed.Id), changed];
+            }
+        }
     }
 
     /// <summary>The replicas of an <c>AddTenure</c> have one list for all its works.</summary>
@@ -67,7 +75,8 @@ internal static class ReplicasCommand
     }
 
     private static ReplicaReport Find(ReplicaReport[] reports, string name) =>
-        Array.FindAll(reports, report => report.Names.Contains(name) || $"{report.Id}" == name) switch
+        Array.FindAll(reports, report => report.Names.Contains(name) || $"{report.Id}" == name
+            || report.Candidacies!.Any(candidacy => candidacy.CandidateId == name)) switch
         {
             [var only] => only,
             [] => throw new UsageException($"no replica '{name}' responds; leave out the flag to list them"),

@@ -26,7 +26,7 @@ internal sealed class ReturnedServices(LeaderElection election, Leadership leade
                 _returned++;
                 election.Context.Log.ServiceReturned(election.Name, service, leadership.Token.Number);
                 // Like a hang, and unlike a failure, this problem does not expire.
-                election.Health.WorkHangs($"the service {service} has returned uncancelled, and runs on no replica");
+                election.Health.WorkHangs($"the service {service} has returned uncancelled; if that is intended, let it await its token");
             }
 
             if (_running > 0 || _returned == 0) return;
