@@ -28,7 +28,6 @@ internal sealed class Turn(TurnTerms terms, bool isPreferred, TimeSpan maxPause)
     /// <summary>A leadership that has made progress for this long shows that the replica can do the work.</summary>
     public static readonly TimeSpan SoundLeadership = TimeSpan.FromMinutes(1);
 
-    private MonotonicTime _notBefore = MonotonicTime.LongAgo;
     private MonotonicTime _lastUntil = MonotonicTime.LongAgo;
     private MonotonicTime _vacantSince = MonotonicTime.Never;
     private long _ownToken;
@@ -40,9 +39,12 @@ internal sealed class Turn(TurnTerms terms, bool isPreferred, TimeSpan maxPause)
     /// <summary>How long the candidate stays out because it keeps failing, even if nobody leads. Zero after a sound leadership.</summary>
     public TimeSpan Pause { get; private set; }
 
+    /// <summary>The end of that pause.</summary>
+    public MonotonicTime NotBefore { get; private set; } = MonotonicTime.LongAgo;
+
     /// <summary>When the candidate may campaign, unless it sees a change before.</summary>
     public MonotonicTime Due => MonotonicTime.Earlier(
-        _lastUntil, MonotonicTime.Later(_notBefore, _vacantSince + (HasSuccessor ? terms.AfterSuccessor : terms.AfterOwn)));
+        _lastUntil, MonotonicTime.Later(NotBefore, _vacantSince + (HasSuccessor ? terms.AfterSuccessor : terms.AfterOwn)));
 
     private bool HasSuccessor => _lastToken != _ownToken;
 
@@ -64,7 +66,7 @@ internal sealed class Turn(TurnTerms terms, bool isPreferred, TimeSpan maxPause)
         }
 
         // After a single failure, it may follow a successor that fails at once.
-        _notBefore = reason == GiveUp.Failed && Pause > terms.AfterOwn ? now + Pause : now;
+        NotBefore = reason == GiveUp.Failed && Pause > terms.AfterOwn ? now + Pause : now;
         _lastUntil = reason switch
         {
             null => now,

@@ -98,17 +98,18 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     {
         CallerContext.Leave();
         // A job has its own rules for a failed tick.
-        if (!Context.IsShortLived) await Succession.WaitForTurnAsync(cancellationToken);
-        if (!MayHaveReserves) return await CampaignWithoutRequestAsync(cancellationToken);
+        bool takesTurns = !Context.IsShortLived;
+        if (takesTurns) Succession.NoteLastLeadership();
         try
         {
-            using IDisposable request = Reserves.KeepClosed();
+            using IDisposable? request = MayHaveReserves ? Reserves.KeepClosed() : null;
+            if (takesTurns) await Succession.WaitForTurnAsync(cancellationToken);
             return await CampaignWithoutRequestAsync(cancellationToken);
         }
         finally
         {
             // A host that stops closes its connections next.
-            Task left = Reserves.LeaveAsync();
+            Task left = MayHaveReserves ? Reserves.LeaveAsync() : Task.CompletedTask;
             if (cancellationToken.IsCancellationRequested)
                 await left.WaitAsync(TimeSpan.FromSeconds(1), Runtime.Time, CancellationToken.None).SuppressThrowing();
         }

@@ -68,10 +68,12 @@ internal static class CampaignLoop
         CancellationToken stoppingToken)
     {
         Backoff backoff = new(election.Options.RetryDelay, election.Runtime);
+        Backoff stepDowns = new(election.Options.RetryDelay.AtMost(Backoff.DefaultMaxPause), election.Runtime);
         while (true)
         {
             await using Leadership leadership = await campaign();
             backoff.Begin();
+            stepDowns.Begin();
             leadership.Host = election.Context;
             try
             {
@@ -88,7 +90,10 @@ internal static class CampaignLoop
             // service with requests, and others would hand over to them in vain. A candidate that has handed over comes back
             // at once if the other one fails. One that has failed waits for its turn in its next campaign.
             if (leadership.LossReason == LossReason.HandedOver || leadership.GaveUp == GiveUp.Failed) backoff.Reset();
-            await backoff.PauseAsync(stoppingToken);
+
+            // Replicas whose work steps down as soon as it starts would otherwise follow each other without a pause.
+            bool hasSteppedDown = leadership is { LossReason: LossReason.HandedOver, GaveUp: GiveUp.SteppedDown };
+            await (hasSteppedDown ? stepDowns : backoff).PauseAsync(stoppingToken);
         }
     }
 }

@@ -159,6 +159,22 @@ public sealed class TakeOutTests
         await DescribesAsync(slot, "Healthy 'imports': is one of 1 members", "Healthy 'shop': 1 jobs");
     }
 
+    [Fact]
+    public async Task A_replica_that_starts_taken_out_reports_jobs_that_nobody_has_stored()
+    {
+        ShiftedClock clock = new();
+        await using Replica slot = await StartAsync(
+            "blue",
+            builder => builder.Services.AddSingleton<TimeProvider>(clock).AddShop()
+                .AddJob<IServiceProvider>("report", "* * * * * *", (_, _) => RunAsync("report")),
+            takenOut: "true");
+        await DescribesAsync(slot, "Healthy 'shop': is taken out");
+
+        clock.Minutes = 3;
+
+        await DescribesAsync(slot, "Degraded 'shop': is taken out; 'report': the job is overdue");
+    }
+
     private static TenureReplica ControlOf(Replica replica) => replica.App.Services.GetRequiredService<TenureReplica>();
 
     private static bool Leads(Replica replica, string election) =>

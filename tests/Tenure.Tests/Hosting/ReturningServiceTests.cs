@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -32,6 +33,25 @@ public sealed class ReturningServiceTests : Replicas
         await Eventually.IsTrueAsync("it runs again", () => _script.Starts.Count == 4);
         _script.Starts.Last().ShouldBe("d");
         await last.BecomesAsync(HealthStatus.Healthy, "stands by");
+    }
+
+    [Fact]
+    public async Task It_moves_to_a_replica_that_has_just_failed()
+    {
+        IHost a = await StartServiceAsync("a");
+        await Eventually.IsTrueAsync("it runs", () => _script.Starts.Count == 1);
+        IHost b = await StartServiceAsync("b");
+        await WaitersAreAsync(a, 1);
+        a.Services.Election("work").Health.Leadership!.Stall(TimeSpan.Zero);
+        await Eventually.IsTrueAsync("it has moved", () => _script.Starts.Count == 2);
+        Stopwatch sinceFailure = Stopwatch.StartNew();
+
+        _script.Returns.Release();
+
+        await Eventually.IsTrueAsync("it has moved back", () => _script.Starts.Count == 3);
+        _script.Starts.ShouldBe(["a", "b", "a"]);
+        sinceFailure.Elapsed.ShouldBeLessThan(Protocols.Leases.Turn.MaxWait - TimeSpan.FromSeconds(5));
+        await b.BecomesAsync(HealthStatus.Healthy, "stands by");
     }
 
     [Fact]

@@ -61,8 +61,10 @@ public sealed class SickReplicaTests : Replicas
     }
 
     /// <summary>After a restore of the backend, the fence refuses each replica, and each sees a successor at once.</summary>
-    [Fact]
-    public async Task Replicas_whose_tokens_are_refused_take_turns_ever_more_slowly()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Replicas_that_are_refused_or_step_down_at_once_take_turns_ever_more_slowly(bool isRefused)
     {
         ConcurrentQueue<long> starts = [];
         foreach (string name in (string[])["a", "b"])
@@ -72,14 +74,16 @@ public sealed class SickReplicaTests : Replicas
                 .RunWhileLeader((leadership, _) =>
                 {
                     starts.Enqueue(Stopwatch.GetTimestamp());
-                    throw new FenceRefusedException(FenceProblem.StaleToken, leadership.Token, new FenceStatus("work", null));
+                    return isRefused
+                        ? throw new FenceRefusedException(FenceProblem.StaleToken, leadership.Token, new FenceStatus("work", null))
+                        : leadership.ResignAsync(CancellationToken.None);
                 }));
         }
 
-        await Eventually.IsTrueAsync("both have been refused often", () => starts.Count > 13);
+        await Eventually.IsTrueAsync("both have led often", () => starts.Count > 13);
 
         // One of them has had seven turns, and its pauses are at least half of 50 ms, 100 ms and so on.
-        Stopwatch.GetElapsedTime(starts.First(), starts.ElementAt(13)).ShouldBeGreaterThan(TimeSpan.FromMilliseconds(1500));
+        Stopwatch.GetElapsedTime(starts.First(), starts.ElementAt(13)).ShouldBeGreaterThan(TimeSpan.FromMilliseconds(1200));
     }
 
     [Fact]

@@ -105,7 +105,8 @@ internal sealed partial class ReserveRecord(LeaderElection election)
     {
         // A login that may not create the record would otherwise fail again with each read.
         if (!IsWorker || (found is null && _isRefused)) return found is Open or Closing ? Closed : found;
-        return WithWork(_isListed ? Waiting(found).Union([Id!]) : Waiting(found).Except([Id ?? ""]));
+        bool isListed = _isListed && !election.Succession.IsPaused;
+        return WithWork(isListed ? Waiting(found).Union([Id!]) : Waiting(found).Except([Id ?? ""]));
     }
 
     /// <summary>Returns the state before the change, or null if the record is missing or out of reach.</summary>

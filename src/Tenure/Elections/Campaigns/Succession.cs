@@ -20,6 +20,9 @@ internal sealed class Succession(LeaderElection election)
     /// <summary>Whether the service had returned in the leadership before the present campaign.</summary>
     public bool HasFinished => _turn.Reason == GiveUp.Finished;
 
+    /// <summary>Whether the candidate would leave even a vacancy alone, because it keeps failing.</summary>
+    public bool IsPaused => _runtime.Clock.Now < _turn.NotBefore;
+
     private TimeSpan Left
     {
         get
@@ -47,11 +50,8 @@ internal sealed class Succession(LeaderElection election)
         }
     }
 
-    private static TurnTerms TermsOf(LeaderElection election) => election.Backend.Capabilities is { HasQueue: false } backend
-        ? TurnTerms.InRace(backend.PollInterval, isNotified: !backend.ReadersTimeLeases, election.Options.Terms.RenewEvery)
-        : TurnTerms.InQueue;
-
-    private void NoteLastLeadership()
+    /// <summary>Call it before a campaign. Only the first call for each leadership counts.</summary>
+    public void NoteLastLeadership()
     {
         TimeSpan pause;
         lock (_gate)
@@ -66,6 +66,10 @@ internal sealed class Succession(LeaderElection election)
         election.Context.Log.GoesLast(election.Name, pause);
         election.Health.Problems.Prolong(ElectionProblem.WorkFailing, pause);
     }
+
+    private static TurnTerms TermsOf(LeaderElection election) => election.Backend.Capabilities is { HasQueue: false } backend
+        ? TurnTerms.InRace(backend.PollInterval, isNotified: !backend.ReadersTimeLeases, election.Options.Terms.RenewEvery)
+        : TurnTerms.InQueue;
 
     private async Task WatchAsync(CancellationToken cancellationToken)
     {

@@ -40,10 +40,9 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, bool toleratesFail
         void Add(JobProblem problem, string message) => findings = [.. findings, new(problem, message)];
     }
 
-    public void Observed(JobSnapshot[] jobs)
+    public void Observed(IEnumerable<string> unattended)
     {
-        (string, string)[] late = [.. jobs.Where(job => JobVerdict.Of(job.State, dispatcher.Now, Grace).IsUnattended)
-            .Select(job => (job.Name, "the job is overdue, and this replica does not run it"))];
+        (string, string)[] late = [.. unattended.Select(job => (job, "the job is overdue, and this replica does not run it"))];
         Unattended = late is [] ? null : new(JobFinding.Overdue, Summarize(late)) { IsTolerated = toleratesFailedJobs };
     }
 

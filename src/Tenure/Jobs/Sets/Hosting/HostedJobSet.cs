@@ -55,6 +55,7 @@ internal sealed class HostedJobSet
         CreateDispatcher();
         Dispatcher.MarkStopped();
         LeaderElection set = _hosted.Election;
+        long began = Dispatcher.Now;
         await set.Runtime.RepeatAsync<LeaderElectionException>(ReadAllAsync, FailedAsync, set.Options.RetryDelay, over);
 
         async Task ReadAllAsync()
@@ -63,13 +64,21 @@ internal sealed class HostedJobSet
             {
                 do
                 {
-                    Monitor.Observed([.. (await JobListing.OfAsync(set, names, over)).Jobs.Where(IsEnabled)]);
+                    IEnumerable<JobSnapshot> jobs = (await JobListing.OfAsync(set, names, over)).Jobs.Where(IsEnabled);
+                    Monitor.Observed(names is [] ? Unstored() : jobs.Where(IsUnattended).Select(job => job.Name));
                     Dispatcher.Journal.StoreResponded();
                     await set.Runtime.DelayAsync(set.Options.LeaseDuration, over);
                 }
-                while (Monitor.Unattended is not null);
+                while (Monitor.Unattended is not null && names is not []);
             }
         }
+
+        // If all replicas have started taken out, none has stored a job that could be late.
+        IEnumerable<string> Unstored() => Declared.Values
+            .Where(job => job is { Plan: not null, HasTenants: false } && Dispatcher.Now - began > Dispatcher.Grace)
+            .Select(job => job.Name);
+
+        bool IsUnattended(JobSnapshot job) => JobVerdict.Of(job.State, Dispatcher.Now, Dispatcher.Grace).IsUnattended;
 
         bool IsEnabled(JobSnapshot job) =>
             (Declared.GetValueOrDefault(job.Name) ?? Declared.GetValueOrDefault(TenantJobName.Split(job.Name).Source))?.Plan is not null;
