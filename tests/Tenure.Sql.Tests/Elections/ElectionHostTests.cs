@@ -111,7 +111,7 @@ public sealed class ElectionHostTests(MariaDatabase maria, SqlServerDatabase sql
         await ShouldLeadAsync();
 
         await using SqliteConnection connection = new(Sqlite);
-        (await connection.ExecuteScalarAsync<string>("SELECT name FROM leaders")).ShouldBe("report");
+        (await connection.ExecuteScalarAsync<string>("SELECT min(name) FROM leaders")).ShouldBe("report");
     }
 
     [Fact]

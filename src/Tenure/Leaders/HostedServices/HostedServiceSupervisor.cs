@@ -109,11 +109,12 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
     private async Task ReportDuringAsync(string problem, Func<Task> wait)
     {
         hosted.Logger.ServiceDidNotRestart(hosted.Name, problem);
-        // Like a hang, and unlike a failure, this problem does not expire.
+        Task waiting = wait();
+        // Like a hang, and unlike a failure, this problem does not expire. It replaces the report of a return, whose cause it names.
         hosted.Election.Health.WorkHangs(problem);
         try
         {
-            await wait();
+            await waiting;
         }
         finally
         {
