@@ -33,6 +33,8 @@ internal sealed class RedisConnection : IDisposable
         _own.AbortOnConnectFail = false;
         _own.BacklogPolicy = BacklogPolicy.FailFast;
         _own.IncludeDetailInExceptions = false;
+        // After a refused certificate, each attempt waits for its whole timeout.
+        _own.ConnectRetry = 1;
         // In the handshake, a database that does not exist would look like a server that does not respond.
         (Database, _own.DefaultDatabase) = (_own.DefaultDatabase ?? 0, 0);
     }

@@ -31,6 +31,8 @@ internal static partial class TenureDialect
         Event(2, Resigned, "Election '{election}': resigning the leadership with token {token}"),
         Event(16, Resigned, "Election '{election}': a preferred candidate waits; handing over the leadership with token {token}"),
         Event(285, Resigned, "Election '{election}': this host has no work, so it hands over the leadership with token {token} to "),
+        Event(615, Resigned, "Election '{election}': no work runs here any more, so this host hands over the leadership with token {token}",
+            states: "its service had returned"),
         Event(9, Resigned, "Election '{election}': the leader's work threw an exception; resigning the leadership with token {token}",
             states: Threw),
         Event(262, Resigned, "Election '{election}': a group has started under this name, so the work of token {token} stops"),
@@ -186,6 +188,8 @@ internal static partial class TenureDialect
             "': the leader's work has returned, and has run again",
             "': a fenced write of the leader has failed", "': a decorator of IHostedService", " is started a second time, which a host",
             " shuts its scheduler down for good", "': this replica has lost its lease in the startup step",
+            "': this candidate has failed, so it lets", ", although it was not cancelled. If it", ", as StopHostOnLoss asks",
+            "This replica is taken out of all elections", "This replica is put back into its elections",
             "': cannot join the list of replicas", "cannot use the record tenure-reserve",
             "': its jobs could not be compared with their fences", "': repaired ", "': its record is from before an operator "),
     ];
