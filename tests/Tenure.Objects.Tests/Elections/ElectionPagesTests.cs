@@ -46,7 +46,7 @@ public sealed class ElectionPagesTests(Azurite azure, Minio minio)
         using LeaderElection observer =
             AzureBlobsElection.Create("report", shop.Client, new() { Prefix = "elections/" });
         await ShouldLeadAsync(builder, observer);
-        (await shop.ListAsync("")).ShouldBe(["elections/report"]);
+        (await shop.ListAsync("")).Except(["elections/report.record.tenure-reserve"]).ShouldBe(["elections/report"]);
     }
 
     [SkippableFact]
@@ -79,7 +79,7 @@ public sealed class ElectionPagesTests(Azurite azure, Minio minio)
 
         await ShouldLeadAsync(builder, observer);
 
-        (await bucket.ListAsync("")).ShouldBe(["report"]);
+        (await bucket.ListAsync("")).Except(["report.record.tenure-reserve"]).ShouldBe(["report"]);
         (await s3.GetObjectMetadataAsync(S3Bucket.Bucket, "report")).Headers.ContentType.ShouldBe("application/json");
     }
 

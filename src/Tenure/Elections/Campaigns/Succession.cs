@@ -67,9 +67,14 @@ internal sealed class Succession(LeaderElection election)
         election.Health.Problems.Prolong(ElectionProblem.WorkFailing, pause);
     }
 
-    private static TurnTerms TermsOf(LeaderElection election) => election.Backend.Capabilities is { HasQueue: false } backend
-        ? TurnTerms.InRace(backend.PollInterval, isNotified: !backend.ReadersTimeLeases, election.Options.Terms.RenewEvery)
-        : TurnTerms.InQueue;
+    private static TurnTerms TermsOf(LeaderElection election)
+    {
+        BackendCapabilities backend = election.Backend.Capabilities;
+        // Whoever polls less often than once in a lease relies on notifications.
+        bool isNotified = !backend.ReadersTimeLeases || backend.PollInterval > election.Options.LeaseDuration;
+        if (backend.HasQueue) return TurnTerms.InQueue;
+        return TurnTerms.InRace(backend.PollInterval, isNotified, election.Options.Terms.RenewEvery);
+    }
 
     private async Task WatchAsync(CancellationToken cancellationToken)
     {
