@@ -27,7 +27,8 @@ public sealed class LeaderServiceSampleTests
 
         (await response.Content.ReadAsStringAsync()).ShouldBe("true");
         await a.Output.WaitForAsync(line => NamesLeader(line, second), "the former leader knows the next");
-        (await client.GetStringAsync(Url(second, "/leader"))).ShouldContain("\"isLeader\":true");
+        await Eventually.IsTrueAsync("the next leader knows of its victory", async token =>
+            (await client.GetStringAsync(Url(second, "/leader"), token)).Contains("\"isLeader\":true", StringComparison.Ordinal));
 
         ChildProcess Start(PortLease port) =>
             ChildProcess.Start("dotnet", [Program, "--urls", Url(port)], workingDirectory: folder.FullName);

@@ -104,6 +104,8 @@ internal sealed class Succession(LeaderElection election)
                 if (read.IsCompletedSuccessfully) token = await read;
             }
 
+            // A successor may have come and gone before this watch began.
+            if (token is null && election.Monitor.LastObservedToken > election.Health.LastToken) token = election.Monitor.LastObservedToken;
             lock (_gate) _turn.Saw(isHeld: leader is not null, token, _runtime.Clock.Now);
             seen.Raise();
         }

@@ -44,6 +44,9 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
         }
     }
 
+    /// <summary>The token of the last leader that the observation has reported, or 0.</summary>
+    public long LastObservedToken { get; private set; }
+
     /// <summary>Whether the backend has not responded for a lease. It is known only after <see cref="WatchForSilence"/>.</summary>
     public bool IsCutOff => _isCutOff;
 
@@ -178,6 +181,7 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
             {
                 await foreach (LeaderInfo? leader in backend.ObserveAsync(_disposed.Token))
                 {
+                    LastObservedToken = leader?.TokenNumber ?? LastObservedToken;
                     _last = new Report(leader, context.Runtime.Time.GetTimestamp());
                     OnContact();
                 }
