@@ -48,8 +48,8 @@ public sealed class SickReplicaTrials(ITestOutputHelper output)
         await starts.WaitAsync();
         IHost[] hosts = [.. "abc".Select(id => Build(settings with { Id = $"{id}" }, source, trial))];
         await Task.WhenAll(hosts.Select(host => host.StartAsync()));
-        Leadership first = await trial.First.Task.WaitAsync(Eventually.Deadline);
         starts.Release();
+        Leadership first = await trial.First.Task.WaitAsync(Eventually.Deadline);
 
         // The others stand by when the leader renews its lease.
         TimeSpan remaining = first.Remaining;
