@@ -101,8 +101,8 @@ public sealed class PageTests(Browser browser)
         int before = store.Reads;
         Stopwatch time = Stopwatch.StartNew();
         for (int viewer = 0; viewer < 5; viewer++) await replica.GetAsync("state?offset=7000");
-        // Besides one read for each row, the set and the page poll a few records each second. A row is current for five.
-        (store.Reads - before).ShouldBeInRange(50, 70 + (int)(20 * time.Elapsed.TotalSeconds));
+        // Besides one read for each row, the set and the page poll a few records each second.
+        (store.Reads - before).ShouldBeInRange(50, 70 + (int)(10 * time.Elapsed.TotalSeconds));
     }
 
     [SkippableFact]
