@@ -15,6 +15,9 @@ internal sealed record NodeStatus(
 {
     public MemberCondition Condition { get; init; }
 
+    /// <summary>The end of the log, committed or not.</summary>
+    public LogPosition Last { get; init; }
+
     /// <summary>Whether clients must use another member, because this one has stopped or the cluster continues without it.</summary>
     public bool IsUnavailable { get; init; }
 

@@ -1,7 +1,7 @@
 namespace Tenure.Raft;
 
 /// <summary>
-/// The members of a cluster, and the rule for a quorum. Voters change only through a joint configuration (§6). In a
+/// The members of a cluster, and the rule for a quorum. Voters come and go through a joint configuration (§6). In a
 /// joint configuration, every decision needs a majority of the old voters and a majority of the new ones. So two
 /// separate majorities can never decide at the same time. A configuration never changes; each change creates a new one.
 /// </summary>

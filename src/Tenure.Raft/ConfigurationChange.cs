@@ -13,6 +13,12 @@ internal sealed record AddVoter(NodeId Member, ReadOnlyMemory<byte> Context) : C
 internal sealed record PromoteLearner(NodeId Member) : ConfigurationChange(Member);
 
 /// <summary>
+/// Makes a voter a learner. This needs no joint configuration, because the majorities of two sets that differ by one voter
+/// always overlap (dissertation §4.1). A leader that demotes itself leads until the change is committed.
+/// </summary>
+internal sealed record DemoteVoter(NodeId Member) : ConfigurationChange(Member);
+
+/// <summary>
 /// Removes a member. If a leader is removed, it leads until the cluster has committed the configuration without it.
 /// </summary>
 internal sealed record RemoveMember(NodeId Member) : ConfigurationChange(Member);
@@ -59,8 +65,8 @@ internal enum ChangeRefusal : byte
 internal static class ConfigurationChanges
 {
     /// <summary>
-    /// Returns the next configuration. It is joint if the voters change. If they stay the same, both halves would be
-    /// equal, so one step is enough.
+    /// Returns the next configuration. It is joint if a voter is added or removed. If the voters stay the same, both
+    /// halves would be equal, so one step is enough.
     /// </summary>
     public static ChangeRefusal TryApply(this Configuration configuration, ConfigurationChange change, out Configuration next)
     {
@@ -80,8 +86,11 @@ internal static class ConfigurationChanges
             case RemoveMember when member.IsLearner:
                 next = configuration.Without(member.Id);
                 return ChangeRefusal.None;
-            case RemoveMember when IsOnlyVoter(configuration, member):
+            case RemoveMember or DemoteVoter when IsOnlyVoter(configuration, member):
                 return ChangeRefusal.LastVoter;
+            case DemoteVoter:
+                next = configuration.With(member with { Suffrage = Suffrage.Learner });
+                return ChangeRefusal.None;
             case RemoveMember:
                 next = configuration.With(member with { Suffrage = Suffrage.Outgoing });
                 return ChangeRefusal.None;

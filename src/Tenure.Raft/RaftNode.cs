@@ -47,7 +47,7 @@ namespace Tenure.Raft;
 // busy. It counts itself like any follower, when its disk has responded.
 //
 // Limits and conditions:
-// - There are at most 128 members. To make a voter a learner, remove it and add it again.
+// - There are at most 128 members.
 // - A member that has lost its disk must not come back with the same id, because it could break promises that it no
 //   longer knows. Remove it, and add it with another id.
 // - A member whose log went back has broken such promises. A leader that had its acknowledgements notices this, and

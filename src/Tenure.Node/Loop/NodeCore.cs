@@ -36,6 +36,7 @@ internal sealed class NodeCore
     private readonly DiskMonitor _disk;
     private readonly LagMonitor _lag;
     private readonly MembershipHandler _membership;
+    private readonly RosterHandler _roster;
     private readonly SnapshotHandler _snapshots;
     private readonly DefragmentHandler _defragments;
     private readonly ProposalRouter _router;
@@ -74,6 +75,7 @@ internal sealed class NodeCore
         _fallback = new ReadFallback(_reads, _applied, options.ElectionTimeoutMax, now);
         _leases = new LeaseHandler(options, checkpointInterval, _raft, _effects, _applied, _unapplied, _reads, Outbox);
         _membership = new MembershipHandler(_raft, _effects, _leases.Grantor, _applied, _unapplied, Outbox);
+        _roster = new RosterHandler(_raft, _effects, _applied);
         _transfers = new TransferHandler(_raft, _effects, new LiveVoterCheck(_raft, _effects, Outbox), Outbox, options.ElectionTimeoutMax);
         _disk = new DiskMonitor(_raft, options.ElectionTimeoutMax, now);
         _lag = new LagMonitor(_raft, Outbox);
@@ -157,6 +159,7 @@ internal sealed class NodeCore
     public NodeStatus ToStatus(ulong clusterId, long logBytes) => new(clusterId, Id, Role, Term, Leader, Commit, Applied, logBytes)
     {
         Condition = _disk.Condition | (Leader == NodeId.None ? MemberCondition.NoLeader : 0),
+        Last = _raft.LastPosition,
         IsUnavailable = _disk.IsLeftBehind,
         IsBehind = _lag.IsBehind,
         AwaitsLongEntry = _applier.AwaitsLongEntry(_settledAt),
@@ -197,6 +200,9 @@ internal sealed class NodeCore
             case ClientMemberChange change:
                 _membership.Add(change);
                 _membership.Route(now);
+                break;
+            case RosterReported report:
+                _roster.Handle(report, now);
                 break;
             case ClientDefragment defragment:
                 _defragments.Add(defragment);

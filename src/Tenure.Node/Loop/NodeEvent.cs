@@ -4,6 +4,7 @@ using Tenure.Node.Snapshots;
 using Tenure.Node.Watches;
 using Tenure.Protocols;
 using Tenure.Raft;
+using Tenure.Raft.Rosters;
 using Tenure.Store;
 
 namespace Tenure.Node.Loop;
@@ -21,6 +22,9 @@ internal sealed record FrameReceived(NodeId From, PeerFrame Frame) : NodeEvent;
 
 /// <summary>The connection to a peer has closed, and its port refuses new ones.</summary>
 internal sealed record PeerDied(NodeId Peer) : NodeEvent;
+
+/// <summary>An embedded member reports which replicas run. It repeats this, and only a leader acts on it.</summary>
+internal sealed record RosterReported(Introduction Own, IReadOnlyList<Introduction> Others) : NodeEvent;
 
 /// <summary>A watcher wants to be woken when a key in this range changes.</summary>
 /// <param name="SeesPast">Whether the watcher needs earlier changes, and must wait until this member knows all of them.</param>

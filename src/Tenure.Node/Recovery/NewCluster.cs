@@ -49,19 +49,34 @@ internal static class NewCluster
     }
 
     /// <summary>
+    /// Writes the first member of an embedded cluster. The others begin empty, and get its snapshot. The revisions rise as
+    /// after a restore, because a cluster with the same list may have given out tokens before it lost all its disks.
+    /// </summary>
+    /// <param name="members">Their ids are random, so the cluster's id is new too.</param>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static void Found(IDisk disk, string token, NodeId self, IReadOnlyList<Member> members) => Write(
+        disk,
+        new LogIdentity(MemberIdentity.OfCluster(token, members.Select(member => member.Id)), self),
+        new NodeSnapshot(
+            new LogPosition(new Term(1), new LogIndex(1)),
+            MemberTable.OfFirst(members).ToBytes(),
+            StoreRoot.Empty.RaisedTo(StoreRoot.Empty.Revision.Next)));
+
+    /// <summary>
     /// Makes a member the only one of a new cluster, with the data in its directory. The old cluster's id counts as
     /// removed, so all its members are instructed to stop, also those that this member never knew.
     /// </summary>
     /// <param name="origin">A random number. It makes the cluster differ from others that began with the same
     /// data.</param>
+    /// <param name="terms">How many terms to skip. The lost members may have had later ones.</param>
     /// <returns>The id of the new cluster.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static ulong Force(IDisk disk, StoppedMember old, Member self, string token, NodeId origin)
+    public static ulong Force(IDisk disk, StoppedMember old, Member self, string token, NodeId origin, uint terms = 1)
     {
         ulong cluster = MemberIdentity.OfCluster(token, [self.Id, origin]);
         MemberTable members = TableOf(
             [self with { IsLearner = false }], [.. old.Members.Removed.Except([self.Id]), new(old.ClusterId), origin]);
-        var first = new LogPosition(old.Last.Term.Next, old.Last.Index.Next);
+        var first = new LogPosition(new Term(old.Last.Term.Value + terms), old.Last.Index.Next);
         Write(
             disk,
             new LogIdentity(cluster, self.Id),

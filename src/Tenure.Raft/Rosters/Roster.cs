@@ -1,0 +1,65 @@
+namespace Tenure.Raft.Rosters;
+
+/// <summary>
+/// What one replica knows of the others. The driver sends an <see cref="Introduction"/> to each of the
+/// <see cref="Addresses"/> again and again, and reports the responses.
+/// </summary>
+internal sealed class Roster
+{
+    /// <summary>The time between a response and the next request to the same address.</summary>
+    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Further callers are not called back until one has fallen silent.</summary>
+    private const int MaxCallers = 32;
+
+    private static readonly TimeSpan CallerTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly SortedDictionary<string, Contact> _contacts = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, (Introduction Caller, MonotonicTime At)> _callers = new(StringComparer.Ordinal);
+
+    /// <summary>The last result at each address.</summary>
+    public IReadOnlyCollection<Contact> Contacts => _contacts.Values;
+
+    /// <summary>The other replicas that run. A replica counts only if this one can reach it.</summary>
+    public Introduction[] Others => [.. Contacts.Select(contact => contact.Peer).OfType<Introduction>().DistinctBy(peer => peer.Id)];
+
+    /// <summary>The replicas that have recently called this one.</summary>
+    public IEnumerable<Introduction> Callers => _callers.Values.Select(call => call.Caller);
+
+    /// <summary>Returns the addresses to poll, and forgets all others.</summary>
+    public string[] Addresses(Introduction own, MonotonicTime now)
+    {
+        foreach (string silent in _callers.Keys.Where(address => now >= _callers[address].At + CallerTimeout).ToArray())
+            _callers.Remove(silent);
+        string[] addresses =
+            [.. own.Peers.Values.Concat(own.Members.Select(member => member.Address)).Concat(_callers.Keys).Except([own.Address])];
+        foreach (string former in _contacts.Keys.Except(addresses).ToArray()) _contacts.Remove(former);
+        return addresses;
+    }
+
+    public void Called(Introduction caller, MonotonicTime now)
+    {
+        if (_callers.Count < MaxCallers || _callers.ContainsKey(caller.Address)) _callers[caller.Address] = (caller, now);
+    }
+
+    public void Responded(string address, Introduction peer, MonotonicTime requestedAt, MonotonicTime now)
+    {
+        MonotonicTime since = _contacts.GetValueOrDefault(address) is { } last && last.Peer?.Id == peer.Id ? last.Since : now;
+        _contacts[address] = new Contact(address, requestedAt) { Peer = peer, Since = since };
+    }
+
+    public void Failed(string address, string reason, MonotonicTime requestedAt) =>
+        _contacts[address] = new Contact(address, requestedAt) { Failure = reason };
+}
+
+/// <summary>The result of the last request to an address.</summary>
+internal sealed record Contact(string Address, MonotonicTime RequestedAt)
+{
+    /// <summary>Who has responded; null after a <see cref="Failure"/>.</summary>
+    public Introduction? Peer { get; init; }
+
+    /// <summary>When the first of its responses with that id arrived.</summary>
+    public MonotonicTime Since { get; init; }
+
+    public string? Failure { get; init; }
+}
