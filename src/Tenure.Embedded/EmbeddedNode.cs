@@ -5,6 +5,8 @@ using Tenure.Embedded;
 using Tenure.Etcd;
 using Tenure.Node;
 using Tenure.Node.Observation;
+using Tenure.Protocols;
+using Tenure.Raft.Rosters;
 
 namespace Tenure;
 
@@ -19,10 +21,17 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
     private readonly ElectionRuntime _runtime;
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _loggers;
+    private readonly BackgroundLogger _logger;
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
-    private Task<RunningNode>? _running;
-    private Task _supervision = Task.CompletedTask;
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The node for callers. It is incomplete while this replica waits for its cluster.</summary>
+    private volatile TaskCompletionSource<RunningNode> _running = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private volatile MemberRun? _run;
+    private volatile Presence _presence;
+    private Task? _supervision;
     private Task? _stopped;
     private string? _election;
     private EtcdCluster? _store;
@@ -38,12 +47,16 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
         _time = timeProvider ?? TimeProvider.System;
         _runtime = ElectionRuntime.Of(timeProvider);
         _loggers = loggerFactory ?? NullLoggerFactory.Instance;
+        // The node's loop must never wait for a log provider.
+        _logger = new BackgroundLogger(_loggers.CreateLogger<ClusterNode>(), _runtime);
     }
 
     internal EmbeddedOptions Options => _options;
 
     /// <summary>The member; null until it has started.</summary>
-    internal ClusterNode? Started => _running is { IsCompletedSuccessfully: true } running ? running.Result.Node : null;
+    internal ClusterNode? Started => _running.Task is { IsCompletedSuccessfully: true } running ? running.Result.Node : null;
+
+    internal ClusterReport? Report => _run?.Report;
 
     /// <summary>The connection to the cluster's store. It has the records, however the elections are decided.</summary>
     internal EtcdCluster Store
@@ -59,12 +72,16 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
         2 * _options.ElectionTimeout > TimeSpan.FromSeconds(1) ? 2 * _options.ElectionTimeout : TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Starts the member. It reads its log and then takes part in the cluster. This method does not wait for the other
-    /// members. Further calls have no effect.
+    /// Starts the member. It reads its log and then takes part in the cluster. Without a log, it tries each peer once, but
+    /// does not wait for those that do not run. Further calls have no effect.
     /// </summary>
     /// <exception cref="LeaderElectionException">The data directory belongs to another member or another cluster, or
-    /// has another format. Or the node cannot listen on its address.</exception>
-    public Task StartAsync() => RunningAsync();
+    /// has another format. Or the node cannot listen on its address, or lacks the credentials for it.</exception>
+    public Task StartAsync()
+    {
+        _ = RunningAsync();
+        return _started.Task;
+    }
 
     /// <summary>
     /// Stops the member. If it leads the cluster, it first hands the leadership to another member. If this process has
@@ -84,7 +101,30 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_stopped is not null, this);
-            return _running ??= Task.Run(RunAsync);
+            _supervision ??= Task.Run(SuperviseAsync);
+            return _running.Task;
+        }
+    }
+
+    /// <summary>The host begins to stop. From now on, the other members stay for its runs.</summary>
+    internal void BeginDrain() => _presence = Presence.Draining;
+
+    /// <summary>The host has stopped everything else. Waits while other replicas need this member for a majority.</summary>
+    internal async Task LeaveAsync(CancellationToken timeout)
+    {
+        if (_stopped is not null || Started is not { } node || _run is not { } run) return;
+        // The cluster may take the vote from a member that leaves, and then elects another leader at once.
+        await (await _running.Task).Candidates.CloseAsync();
+        _presence = Presence.Leaving;
+        MonotonicTime since = _runtime.Clock.Now;
+        bool isLogged = false;
+        while (!timeout.IsCancellationRequested && !node.Completion.IsCompleted
+            && run.Meeting.Read(roster => Departure.MustStay(run.Meeting.Own, roster, since, _runtime.Clock.Now)))
+        {
+            string draining = ClusterReport.Quote(
+                run.Meeting.Read(roster => roster.Others).Where(other => other.Presence == Presence.Draining).Select(other => other.Name));
+            if (!isLogged && (isLogged = draining != "")) _logger.MemberStays(_options.Name, draining);
+            await _runtime.DelayAsync(Roster.PollInterval / 10, CancellationToken.None);
         }
     }
 
@@ -96,7 +136,8 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
         if (_options.Elections == EmbeddedElections.ClusterLeader) return ClusterLeaderCandidate(election, options, isOwned);
         EtcdElectionBackend candidate = Store.Candidate(election, options, isOwned ? this : null);
         candidate.FindFault = FindFault;
-        candidate.Monitor = new OverloadMonitor(this);
+        candidate.Monitor = new MemberMonitor(this);
+        candidate.Decorate = session => new StoreSession(session, election, this, _runtime);
         return candidate;
     }
 
@@ -132,66 +173,76 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
         return new ClusterLeaderBackend(election, options.CandidateId, this, isOwned, _runtime);
     }
 
-    private async Task<RunningNode> RunAsync()
-    {
-        // The node's loop must never wait for a log provider.
-        BackgroundLogger logger = new(_loggers.CreateLogger<ClusterNode>(), _runtime);
-        RunningNode first = await StartNodeAsync(logger);
-        _supervision = SuperviseAsync(first, logger);
-        return first;
-    }
-
-    private async Task<RunningNode> StartNodeAsync(ILogger logger)
-    {
-        MemberSetup membership = new(_options);
-        try
-        {
-            await membership.RefuseIfForgottenAsync(_time, CancellationToken.None);
-            return new RunningNode(ClusterNode.Start(membership.ToNodeOptions(), _time, logger), _options, _runtime, _time, logger);
-        }
-        catch (Exception exception) when (exception is NodeStartException or IOException)
-        {
-            throw new LeaderElectionException(
-                $"The embedded member '{_options.Name}' cannot start: {exception.Message}", isTransient: false, exception);
-        }
-    }
-
-    /// <summary>Disposes of each node when it has ended or must stop, and starts the next one where that helps.</summary>
-    private async Task SuperviseAsync(RunningNode first, ILogger logger)
+    /// <summary>Runs the member again where that helps. Until then, callers get the former node, which says why it cannot serve.</summary>
+    private async Task SuperviseAsync()
     {
         NodeSupervisor supervisor = new(_options.DataDirectory, _time);
-        for (RunningNode? running = first; running is not null; running = await RestartAsync(supervisor, running.Node.Failure, logger))
+        for (bool startsOver = false; !_stop.IsCancellationRequested;)
         {
-            await running.Node.Completion.WaitAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await running.DisposeAsync();
+            Exception? failure;
+            try
+            {
+                ClusterNode ended = await RunAsync(startsOver);
+                (failure, startsOver) = (ended.Failure, ended.IsRemoved && _options.IsListed);
+                if (startsOver) continue;
+            }
+            catch (Exception exception) when (!_stop.IsCancellationRequested)
+            {
+                failure = exception;
+                if (_started.Task.IsCompleted) IncidentLog.TaskFailed(_logger, "start", exception.Message);
+                if (!_started.Task.IsCompleted || !NodeSupervisor.IsTemporary(exception)) Refuse(exception);
+            }
+
+            if (_running.Task.IsFaulted || await supervisor.WaitForRestartAsync(failure, _stop.Token) is not { } reason) return;
+            IncidentLog.Restarting(_logger, reason);
         }
     }
 
-    /// <summary>Until the next node runs, callers get the former one, which says why it cannot serve.</summary>
-    private async Task<RunningNode?> RestartAsync(NodeSupervisor supervisor, Exception? failure, ILogger logger)
+    /// <summary>Returns the node when it has stopped.</summary>
+    private async Task<ClusterNode> RunAsync(bool startsOver)
     {
-        while (await supervisor.WaitForRestartAsync(failure, _stop.Token) is { } reason)
+        using MemberDirectory directory = new(_options.DataDirectory);
+        if (startsOver)
         {
-            IncidentLog.Restarting(logger, reason);
-            Task<RunningNode> start = StartNodeAsync(logger);
-            await ((Task)start).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            failure = start.Exception?.InnerException?.GetBaseException();
-            if (!NodeSupervisor.IsTemporary(failure))
-            {
-                lock (_gate) _running = start;
-            }
-
-            if (failure is null) return await start;
-            IncidentLog.TaskFailed(logger, "start again", failure.Message);
+            directory.PutAside();
+            _logger.LogPutAside(_options.Name, Path.Combine(_options.DataDirectory, MemberDirectory.Former));
         }
 
-        return null;
+        await using MemberRun run = _run = new(_options, directory, () => _presence, _runtime, _logger);
+        await using RunningNode running = await run.StartAsync(() => _started.TrySetResult(), _time, _stop.Token);
+        Task attending = run.AttendAsync(running.Node, _stop.Token);
+        // A member without data does not know yet that the revisions must rise, and could take a low token.
+        if (!run.Meeting.Own.HasData())
+        {
+            _started.TrySetResult();
+            await Task.WhenAny(running.Node.Published, attending);
+        }
+
+        Pending().SetResult(running);
+        _started.TrySetResult();
+        await attending;
+        return running.Node;
+    }
+
+    private TaskCompletionSource<RunningNode> Pending() =>
+        _running.Task.IsCompleted ? _running = new(TaskCreationOptions.RunContinuationsAsynchronously) : _running;
+
+    private void Refuse(Exception cause)
+    {
+        string reason = cause.Message.Replace(
+            DamagedDirectory.Advice, "If the other members have a majority, empty its DataDirectory, and it returns as a new member");
+        LeaderElectionException refusal = new($"The embedded member '{_options.Name}' cannot start: {reason}", isTransient: false, cause);
+        _run = null;
+        Pending().SetException(refusal);
+        _started.TrySetException(refusal);
+        // Each caller awaits only one of the two.
+        _ = (_running.Task.Exception, _started.Task.Exception);
     }
 
     private async Task StopAsync()
     {
-        if (_running is not null) await ((Task)_running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _stop.CancelAsync();
-        await _supervision;
+        if (_supervision is not null) await _supervision.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_running.Task.IsCompleted) Refuse(new OperationCanceledException("it was stopped before it had a cluster"));
     }
 }

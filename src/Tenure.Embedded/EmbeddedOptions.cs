@@ -8,22 +8,23 @@ namespace Tenure;
 public sealed class EmbeddedOptions : IServiceOptions
 {
     private const int MaxPeers = 9;
+    private const int MinSecretLength = 32;
 
     private static readonly TimeSpan LongestElectionTimeout = TimeSpan.FromSeconds(50);
 
-    /// <summary>This member's name. It must be one of the names in <see cref="Peers"/>.</summary>
+    /// <summary>This member's name. It must be in <see cref="Peers"/>, unless the member is about to leave.</summary>
     public string Name { get; set; } = "";
 
     /// <summary>
-    /// The directory for this member's log. No other member may use it, and it must survive restarts. Never delete it
-    /// while the cluster exists: the cluster refuses a member that has lost its log.
+    /// The directory for this member's log. No other member may use it, and it must survive restarts. A member that
+    /// has lost it returns as a new one, if a majority still has its data.
     /// </summary>
     public string DataDirectory { get; set; } = "";
 
     /// <summary>
     /// All members of the cluster, including this one, with the addresses where the others reach them, such as
-    /// <c>10.0.0.1:7001</c>. All members must have the same list. Three members tolerate the loss of one, and five the
-    /// loss of two.
+    /// <c>10.0.0.1:7001</c>. Deploy a new list to add, move or remove members. Three members tolerate the loss of one,
+    /// and five the loss of two.
     /// </summary>
     public IDictionary<string, string> Peers { get; } = new Dictionary<string, string>();
 
@@ -51,12 +52,12 @@ public sealed class EmbeddedOptions : IServiceOptions
     /// </summary>
     public bool TrustRefusedConnections { get; set; } = true;
 
-    /// <summary>The time between two messages of the leader; by default 100 ms. It must be the same on all members.</summary>
+    /// <summary>The time between two messages of the leader; by default 100 ms.</summary>
     public TimeSpan HeartbeatInterval { get; set; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
     /// The longest time that a member waits for a silent leader; by default 500 ms. The shortest time is three fifths
-    /// of it, and this is also the length of a cluster leader's lease. It must be the same on all members.
+    /// of it, and the shortest among all members is the length of a cluster leader's lease.
     /// </summary>
     public TimeSpan ElectionTimeout { get; set; } = TimeSpan.FromMilliseconds(500);
 
@@ -66,6 +67,39 @@ public sealed class EmbeddedOptions : IServiceOptions
     /// in this option.
     /// </summary>
     public bool AutoElectionTimeout { get; set; }
+
+    /// <summary>
+    /// A random text of at least 32 characters, the same on all members. They authenticate each other with it, and encrypt
+    /// their connections with TLS.
+    /// </summary>
+    public string? Secret { get; set; }
+
+    /// <summary>The former <see cref="Secret"/>, while a deployment replaces it. Remove it in the next deployment.</summary>
+    public string? PreviousSecret { get; set; }
+
+    /// <summary>
+    /// A PEM file with this member's certificate, in place of a <see cref="Secret"/>. It must be valid for the member's host
+    /// in <see cref="Peers"/>, for servers and clients. New connections read the files again.
+    /// </summary>
+    public string? CertificateFile { get; set; }
+
+    /// <summary>A PEM file with the key of <see cref="CertificateFile"/>.</summary>
+    public string? KeyFile { get; set; }
+
+    /// <summary>A PEM file with the authorities that sign the members' certificates.</summary>
+    public string? TrustedCaFile { get; set; }
+
+    /// <summary>
+    /// Whether anybody who reaches the port may be a member, and connections may be unencrypted; by default false. Without
+    /// it, a new cluster beyond loopback needs a <see cref="Secret"/> or a certificate.
+    /// </summary>
+    public bool AllowUnauthenticated { get; set; }
+
+    /// <summary>
+    /// Replaces a cluster whose majority is gone for good. Copy the value from the log. It names a surviving member and the
+    /// lost cluster, so it works only once. Writes that this member lacks are lost.
+    /// </summary>
+    public string? RecoverFrom { get; set; }
 
     string IServiceOptions.Service => "embedded";
 
@@ -86,7 +120,24 @@ public sealed class EmbeddedOptions : IServiceOptions
             .Must(time => time >= TimeSpan.FromMilliseconds(10), "be at least 10 ms"),
         Setting.Duration(ElectionTimeout, value => ElectionTimeout = value),
         Setting.Switch(AutoElectionTimeout, value => AutoElectionTimeout = value),
+        Setting.Text(Secret, value => Secret = value).Check(SecretProblem),
+        Setting.Text(PreviousSecret, value => PreviousSecret = value).Check(SecretProblem),
+        Setting.Text(CertificateFile, value => CertificateFile = value),
+        Setting.Text(KeyFile, value => KeyFile = value),
+        Setting.Text(TrustedCaFile, value => TrustedCaFile = value),
+        Setting.Switch(AllowUnauthenticated, value => AllowUnauthenticated = value),
+        Setting.Text(RecoverFrom, value => RecoverFrom = value)
+            .Must(key => string.IsNullOrWhiteSpace(key) || key.Contains('@'), "be the value from the log, such as a@5f3c9e01b2d47a68"),
     ];
+
+    /// <summary>A file or a variable often ends with a line break, which is no part of the secret.</summary>
+    internal string[] Secrets => [.. new[] { Secret, PreviousSecret }.Select(secret => secret?.Trim() ?? "").Where(secret => secret != "")];
+
+    internal bool HasCertificate => !string.IsNullOrEmpty(CertificateFile);
+
+    internal bool HasCredentials => HasCertificate || Secrets.Length > 0;
+
+    internal bool IsListed => Peers.ContainsKey(Name);
 
     internal TimeSpan ShortestElectionTimeout => ElectionTimeout * 3 / 5;
 
@@ -96,17 +147,23 @@ public sealed class EmbeddedOptions : IServiceOptions
         [
             Name, Listen, Cluster, Elections.ToString(), TrustRefusedConnections.ToString(),
             HeartbeatInterval.ToString(), ElectionTimeout.ToString(), AutoElectionTimeout.ToString(),
+            Secret, PreviousSecret, CertificateFile, KeyFile, TrustedCaFile, AllowUnauthenticated.ToString(), RecoverFrom,
             .. Peers.OrderBy(peer => peer.Key, StringComparer.Ordinal).Select(peer => $"{peer.Key}={peer.Value}"),
         ]);
 
     IEnumerable<string> IOptionTable.ProblemsAcrossOptions()
     {
-        if (Name is null || !Peers.ContainsKey(Name))
+        // To shrink a cluster, the members that leave get the new list too.
+        if (Name is null || Peers.Count == 0 || (!IsListed && !MemberDirectory.HasLog(DataDirectory)))
             yield return $"{nameof(Name)}: '{Name}' must be among the {nameof(Peers)}: "
                 + $"{string.Join(", ", Peers.Keys.Select(name => $"'{name}'"))}.";
         if (Elections == EmbeddedElections.ClusterLeader && Peers.Count < 2)
             yield return $"{nameof(Peers)}: set at least two members if the cluster's leader decides the election, "
                 + "because a single member cannot hand over the leadership.";
+        if (HasCertificate == string.IsNullOrEmpty(KeyFile) || HasCertificate == string.IsNullOrEmpty(TrustedCaFile))
+            yield return $"{nameof(CertificateFile)}, {nameof(KeyFile)}, {nameof(TrustedCaFile)}: set all three, or none.";
+        if (string.IsNullOrWhiteSpace(Secret) && !string.IsNullOrWhiteSpace(PreviousSecret))
+            yield return $"{nameof(Secret)}: set the new secret beside the {nameof(PreviousSecret)}.";
         // Divide here, because a multiplication by five could overflow.
         if (ElectionTimeout.Ticks / 5 < HeartbeatInterval.Ticks || ElectionTimeout > LongestElectionTimeout)
             yield return $"{nameof(ElectionTimeout)}: {ElectionTimeout} must be at least five times the "
@@ -136,13 +193,18 @@ public sealed class EmbeddedOptions : IServiceOptions
                 + $"but the cluster's leader can decide only one: set it to {EmbeddedElections.OnStore}. Startup steps need that too.";
     }
 
+    /// <summary>Anybody who reaches the port can test guesses against the public key, without a limit.</summary>
+    private static string? SecretProblem(string? secret) => secret?.Trim().Length is > 0 and < MinSecretLength
+        ? $"use at least {MinSecretLength} random characters, such as the output of 'openssl rand -base64 32'"
+        : null;
+
     private static IEnumerable<string> PeerProblems(IDictionary<string, string> peers)
     {
         foreach ((string name, string address) in peers)
         {
             if (!FencingToken.IsName(name))
                 yield return $"the name '{name}' must have 1 to {FencingToken.MaxNameLength} printable characters";
-            if (PeerEndPoint.TryParse(address) is null)
+            if (PeerEndPoint.OfUrl(PeerEndPoint.TryParse(address)?.Url) is null)
                 yield return $"'{address}' of '{name}' must be an address with a port, such as 10.0.0.1:7001";
         }
 

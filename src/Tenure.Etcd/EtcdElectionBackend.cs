@@ -21,11 +21,14 @@ internal sealed class EtcdElectionBackend(ElectionContext context, EtcdClient cl
     /// <inheritdoc cref="BackendCapabilities.Monitor"/>
     public IWorkloadMonitor? Monitor { private get; set; }
 
+    /// <summary>Adds the rules of an embedded cluster to each campaign.</summary>
+    public Func<IElectionSession, IElectionSession> Decorate { private get; set; } = session => session;
+
     public IElectionSession OpenSession()
     {
         LeaseShare share = leases.Join(context.Name, context.Options.StoredLease);
         share.IsDebugged = context.Options.IsDebugged;
-        return new CandidateBoundSession(new EtcdElectionSession(context, client, share), Lifetime);
+        return new CandidateBoundSession(Decorate(new EtcdElectionSession(context, client, share)), Lifetime);
     }
 
     public async Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) =>

@@ -15,6 +15,7 @@ using Tenure.Node.Snapshots;
 using Tenure.Node.Watches;
 using Tenure.Protocols;
 using Tenure.Raft;
+using Tenure.Raft.Rosters;
 using Tenure.Store;
 
 namespace Tenure.Node;
@@ -93,7 +94,9 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
 
     public NodeStatus Status => _loop.Status;
 
-    public IReadOnlyList<Member> Members => _loop.Core.Members.Members;
+    public IReadOnlyList<Member> Members => Table.Members;
+
+    public MemberTable Table => _loop.Core.Members;
 
     public MemoryBudget Memory => _options.Memory;
 
@@ -245,6 +248,16 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         return await change.WaitAsync(cancellationToken);
     }
 
+    /// <inheritdoc cref="RosterReported"/>
+    public void Report(Introduction own, IReadOnlyList<Introduction> others)
+    {
+        _network?.Relocate(others.Select(other => PeerAddress.TryParse(other.Id, other.Address)).OfType<PeerAddress>());
+        _loop.Post(new RosterReported(own, others));
+    }
+
+    /// <summary>Stops the node as if the cluster had removed it.</summary>
+    public void StopRemoved() => ((IPeerSink)_loop).Removed();
+
     public IDisposable Watch(KeyRange range, IWatcher watcher, bool seesPast = false) => Watchers.Add(range, watcher, seesPast);
 
     /// <summary>
@@ -298,7 +311,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
             ? null
             : TcpPeerNetwork.Start(
                 options.ClusterId, options.Id, options.Self.PeerUrls[0], listeners, () => loop.Core.Members, loop, time, logger,
-                streams: options.PeerStreams, electionTimeout: options.ElectionTimeoutMax);
+                streams: options.PeerStreams, electionTimeout: options.ElectionTimeoutMax, hooks: options.PeerHooks);
 
         // The numbers must differ from those before a restart, because old entries with those numbers may still be
         // applied.

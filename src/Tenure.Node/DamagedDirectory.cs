@@ -11,7 +11,7 @@ internal static class DamagedDirectory
     public const string Replace =
         "replace the member: run 'tenure member remove' and 'tenure member add', and start it with an empty data directory";
 
-    private const string Advice =
+    public const string Advice =
         $"If the other members have a majority, {Replace}. If not, start it once with --force-new-cluster, which keeps what is "
         + "left, or run 'tenure restore' with a backup";
 

@@ -32,6 +32,9 @@ internal sealed record NodeOptions
     /// <summary>The certificates for connections between members; by default these are not encrypted.</summary>
     public PeerStreams PeerStreams { get; init; } = PeerStreams.Plain;
 
+    /// <summary>Null unless the member is an embedded one.</summary>
+    public PeerHooks? PeerHooks { get; init; }
+
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromMilliseconds(300);

@@ -25,6 +25,9 @@ internal sealed record ApplicationState(
     /// <summary>How many tenants have a problem, in a job or in a group. Each counts once.</summary>
     public int TenantProblems { get; init; }
 
+    /// <summary>Null unless the replicas are an embedded cluster.</summary>
+    public MemberList? Embedded { get; init; }
+
     public bool HidesOutputAndMessages { get; init; }
 }
 

@@ -89,6 +89,7 @@ internal sealed class ApplicationView
             (await replicas).With(LeaseHolders(await jobs, groups, elections)))
         {
             TenantProblems = (await jobs).TenantsWithProblems.Union((await readGroups).SelectMany(group => group.Failing)).Count(),
+            Embedded = _hosted.Select(hosted => hosted.Election.Health.GetStatus().Members).FirstOrDefault(members => members is not null),
         };
     }
 

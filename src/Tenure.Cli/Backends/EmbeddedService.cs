@@ -7,7 +7,7 @@ namespace Tenure.Cli.Backends;
 
 /// <summary>An election on a cluster of the candidates themselves. Each process that may run the command is a member.</summary>
 internal sealed class EmbeddedService()
-    : ElectionService<EmbeddedOptions>("embedded", EmbeddedElection.Create, Peers, Member, DataDirectory)
+    : ElectionService<EmbeddedOptions>("embedded", EmbeddedElection.Create, Peers, Member, DataDirectory, AllowUnauthenticated, RecoverFrom)
 {
     private static readonly Option<Dictionary<string, string>?> Peers = new("--peers")
     {
@@ -26,7 +26,25 @@ internal sealed class EmbeddedService()
         "The directory for this member's log, which must survive restarts; by default NAME.tenure.",
         CommonOptions.NotEmpty);
 
+    private static readonly Option<bool> AllowUnauthenticated = new("--allow-unauthenticated")
+    {
+        Description = "Accept anybody as a member. Otherwise, members beyond loopback need the same secret in $TENURE_EMBEDDED_SECRET.",
+    };
+
+    private static readonly Option<string?> RecoverFrom = CommonOptions.Value(
+        "--recover-from",
+        "MEMBER@CLUSTER",
+        "Replace an embedded cluster whose majority is gone for good. Copy the value from the log.",
+        CommonOptions.NotEmpty);
+
     public override bool IsOfCandidates => true;
+
+    protected override IReadOnlyDictionary<string, string> Variables { get; } = new Dictionary<string, string>
+    {
+        [nameof(EmbeddedOptions.Secret)] = "TENURE_EMBEDDED_SECRET",
+        [nameof(EmbeddedOptions.PreviousSecret)] = "TENURE_EMBEDDED_PREVIOUS_SECRET",
+        [nameof(EmbeddedOptions.RecoverFrom)] = RecoverFrom.Name,
+    };
 
     /// <summary>A command that only reads the election would have to be a member, and all members are already known.</summary>
     public override LeaderElection Open(
@@ -53,6 +71,10 @@ internal sealed class EmbeddedService()
             Name = name,
             DataDirectory = parsed.GetValue(DataDirectory) ?? $"{name}.tenure",
             Elections = EmbeddedElections.OnStore,
+            Secret = Variable(Variables[nameof(EmbeddedOptions.Secret)]),
+            PreviousSecret = Variable(Variables[nameof(EmbeddedOptions.PreviousSecret)]),
+            AllowUnauthenticated = parsed.GetValue(AllowUnauthenticated),
+            RecoverFrom = parsed.GetValue(RecoverFrom),
         };
         foreach ((string member, string address) in parsed.GetValue(Peers) ?? throw Wrong("set --peers to all members of the cluster"))
             embedded.Peers.Add(member, address);

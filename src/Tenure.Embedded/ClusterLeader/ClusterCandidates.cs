@@ -15,6 +15,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
 {
     private readonly ClusterNode _node;
     private readonly EmbeddedOptions _options;
+    private readonly PeerTimeouts _timeouts;
     private readonly ElectionRuntime _runtime;
     private readonly NodeId _self;
     private readonly Lock _gate = new();
@@ -28,10 +29,11 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     /// <summary>The member to which the last handover failed. It may be connected although its disk stalls, so others come first.</summary>
     private NodeId _failedSuccessor = NodeId.None;
 
-    private ClusterCandidates(ClusterNode node, EmbeddedOptions options, ElectionRuntime runtime)
+    private ClusterCandidates(ClusterNode node, EmbeddedOptions options, PeerTimeouts timeouts, ElectionRuntime runtime)
     {
         _node = node;
         _options = options;
+        _timeouts = timeouts;
         _runtime = runtime;
         _self = node.Status.Member;
         _leaseEnd = runtime.Time.CreateTimer(_ => Step(_ => _seat.Tick(Now)), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -49,13 +51,13 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     /// How long the cluster elects nobody else after a quorum has acknowledged this member as leader. The members of the quorum
     /// give no vote in that time.
     /// </summary>
-    public TimeSpan Lease => _options.ShortestElectionTimeout;
+    public TimeSpan Lease => _timeouts.ShortestOf(_node.Members);
 
     private MonotonicTime Now => _runtime.Clock.Now;
 
-    public static ClusterCandidates Start(ClusterNode node, EmbeddedOptions options, ElectionRuntime runtime)
+    public static ClusterCandidates Start(ClusterNode node, EmbeddedOptions options, PeerTimeouts timeouts, ElectionRuntime runtime)
     {
-        ClusterCandidates candidates = new(node, options, runtime);
+        ClusterCandidates candidates = new(node, options, timeouts, runtime);
         candidates._loop = runtime.Run(candidates.RunAsync);
         _ = runtime.Run(candidates.CloseWithNodeAsync);
         return candidates;
@@ -65,7 +67,8 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     /// <exception cref="LeaderElectionException">The member has stopped.</exception>
     public bool TryTakeSeat(CampaignId campaign, string election, string candidate) => Step(view => _seat.IsClosed
         ? throw new LeaderElectionException(
-            $"The embedded member '{_options.Name}' has stopped, so it cannot join an election", NodeSupervisor.IsTemporary(_node.Failure))
+            $"The embedded member '{_options.Name}' has stopped, so it cannot join an election",
+            _node.IsRemoved || NodeSupervisor.IsTemporary(_node.Failure))
         : _seat.TryTake(campaign, election, candidate, view));
 
     /// <inheritdoc cref="CandidateSeat.TermOf"/>
@@ -90,12 +93,18 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     public bool IsSettled() => Step(_seat.IsSettled);
 
     /// <summary>Ends the present leadership, waits for the end of its lease, and deletes this member's record.</summary>
-    public async ValueTask DisposeAsync()
+    public async Task CloseAsync()
     {
         Step(_ => _seat.Close());
-        using (CancellationTokenSource late = new(Lease + _options.ElectionTimeout, _runtime.Time)) await FreeAsync(late.Token);
+        using CancellationTokenSource late = new(Lease + _options.ElectionTimeout, _runtime.Time);
+        await FreeAsync(late.Token);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (!_seat.IsClosed) await CloseAsync();
         // A failure frees the seat at once. But the others elect a leader when the port closes, so the lease must end first.
-        if (_node.Failure is not null) await _runtime.DelayAsync(Lease, CancellationToken.None);
+        if (_node.Failure is not null || _node.IsRemoved) await _runtime.DelayAsync(Lease, CancellationToken.None);
         _node.StatusChanged -= _changed.Raise;
         await _stop.CancelAsync();
         await _loop;
@@ -221,6 +230,6 @@ internal sealed class ClusterCandidates : IAsyncDisposable
             Leads: status.Role == Role.Leader ? status.Term : null,
             Published: CandidateRecords.Of(_self, root),
             Waiting: [.. CandidateRecords.In(root, _node).Select(entry => entry.Member).Where(member => member != _self)],
-            Connected: [.. _node.Connected.Where(member => member != _failedSuccessor)]);
+            Connected: [.. _node.Connected.Where(member => member != _failedSuccessor && _node.Table.Configuration.IsLastingVoter(member))]);
     }
 }

@@ -19,13 +19,17 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
     /// <summary>How long a release waits until another member leads. The handover continues after that.</summary>
     public TimeSpan WaitTimeout => 2 * node.Options.ElectionTimeout;
 
+    public bool IsListed => node.Options.IsListed;
+
+    public TimeSpan PollInterval => node.Options.HeartbeatInterval;
+
     BackendCapabilities IElectionBackend.Capabilities => new()
     {
         DetectsCrashes = true,
         IsSingleElection = true,
         WarmUpAsync = ClusterWarmUp.RunAsync,
         FindFault = node.FindFault,
-        Monitor = new OverloadMonitor(node),
+        Monitor = new MemberMonitor(node),
     };
 
     public IElectionSession OpenSession() =>

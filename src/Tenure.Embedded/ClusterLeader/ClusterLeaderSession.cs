@@ -2,6 +2,7 @@ using Tenure.Node;
 using Tenure.Protocols.Leases;
 using Tenure.Raft;
 using Tenure.Raft.ClusterLeader;
+using Tenure.Store;
 
 namespace Tenure.Embedded;
 
@@ -18,6 +19,14 @@ internal sealed class ClusterLeaderSession(
         Task changed = running.Candidates.Changed;
         if (backend.OutageOf(running) is { } outage) throw outage;
         ThrowIfElectionIsAnother(running.Node);
+        // A member that is about to lose its vote must be free to hand the cluster over at any time.
+        if (!backend.IsListed || KindSwitch.HasStoreCandidate(election, running.Node.Root))
+        {
+            running.Candidates.Leave(campaign);
+            await runtime.DelayAsync(backend.PollInterval, cancellationToken);
+            return null;
+        }
+
         if (!running.Candidates.TryTakeSeat(campaign, election, candidateId) || running.Candidates.TermOf(campaign) is not { } term)
         {
             await changed.WaitAsync(cancellationToken);
@@ -32,13 +41,15 @@ internal sealed class ClusterLeaderSession(
     {
         RunningNode running = await backend.RunningAsync(cancellationToken);
         ClusterCandidates candidates = running.Candidates;
+        if (candidates.TermOf(campaign) is { } open && KindSwitch.LiftFor(open, election, running.Node.Root) is { } lift)
+            await ProposeAsync(running, lift, cancellationToken);
         if (candidates.Claim(campaign) is not { } term) return null;
 
         // Wait until the store names this campaign as the leader, so that observers learn of the leadership at once.
         while (candidates.IsLeading(campaign))
         {
             Task changed = candidates.Changed;
-            if (candidates.IsPublished()) return candidates.IsLeading(campaign) ? TermOffsets.TokenOf(term, running.Node.Root) : null;
+            if (candidates.IsPublished()) return candidates.IsLeading(campaign) ? TokenOf(term, running.Node.Root) : null;
             if (candidates.IsLeading(campaign)) await changed.WaitAsync(cancellationToken);
         }
 
@@ -48,15 +59,7 @@ internal sealed class ClusterLeaderSession(
     public async Task LiftTokensAsync(long above, CancellationToken cancellationToken)
     {
         RunningNode running = await backend.RunningAsync(cancellationToken);
-        try
-        {
-            if (running.Candidates.TermOf(campaign) is { } term)
-                await running.Node.ProposeAsync(TermOffsets.ToLift(term, above), cancellationToken);
-        }
-        catch (NodeException exception)
-        {
-            throw backend.ToError(exception, running);
-        }
+        if (running.Candidates.TermOf(campaign) is { } term) await ProposeAsync(running, TermOffsets.ToLift(term, above), cancellationToken);
     }
 
     public async Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken)
@@ -94,6 +97,24 @@ internal sealed class ClusterLeaderSession(
                 $"{backend.Name} has not handed over the leadership within {backend.WaitTimeout.TotalMilliseconds:0} "
                 + "ms, and continues to try",
                 isTransient: true);
+        }
+    }
+
+    /// <summary>Returns null if a candidate on the store has come first.</summary>
+    private long? TokenOf(Term term, StoreRoot root) =>
+        KindSwitch.HasStoreCandidate(election, root) || KindSwitch.LiftFor(term, election, root) is not null
+            ? null
+            : TermOffsets.TokenOf(term, root);
+
+    private async Task ProposeAsync(RunningNode running, Command command, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await running.Node.ProposeAsync(command, cancellationToken);
+        }
+        catch (NodeException exception)
+        {
+            throw backend.ToError(exception, running);
         }
     }
 

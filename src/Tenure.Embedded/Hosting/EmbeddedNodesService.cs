@@ -8,7 +8,7 @@ internal sealed record EmbeddedElectionName(string Election);
 
 /// <summary>
 /// Starts the nodes before all other services of the host. It stops them after all others, when the leaders have
-/// resigned.
+/// resigned, and when no other replica needs them to finish its runs.
 /// </summary>
 internal sealed class EmbeddedNodesService(
     EmbeddedNodes nodes,
@@ -17,19 +17,30 @@ internal sealed class EmbeddedNodesService(
     BackendOverride? inMemory = null)
     : IHostedLifecycleService
 {
-    private bool NeedsNoNodes => inMemory is not null || DocumentTool.IsRunning;
+    private EmbeddedNode[] _started = [];
 
-    public Task StartingAsync(CancellationToken cancellationToken) => NeedsNoNodes ? Task.CompletedTask : Task.WhenAll(
-        elections.Select(each => nodes.Of(options.Get(each.Election))).Distinct().Select(node => node.StartAsync()))
-            .WaitAsync(cancellationToken);
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        if (inMemory is not null || DocumentTool.IsRunning) return Task.CompletedTask;
+        _started = [.. elections.Select(each => nodes.Of(options.Get(each.Election))).Distinct()];
+        return Task.WhenAll(_started.Select(node => node.StartAsync())).WaitAsync(cancellationToken);
+    }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        foreach (EmbeddedNode node in _started) node.BeginDrain();
+        return Task.CompletedTask;
+    }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public async Task StoppedAsync(CancellationToken cancellationToken) => await nodes.DisposeAsync();
+    public async Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(_started.Select(node => node.LeaveAsync(cancellationToken)));
+        await nodes.DisposeAsync();
+    }
 }

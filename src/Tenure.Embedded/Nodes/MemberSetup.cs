@@ -1,36 +1,69 @@
+using System.Net;
+using System.Security.Cryptography;
 using Tenure.Node;
 using Tenure.Node.Log;
 using Tenure.Node.Members;
 using Tenure.Node.Peers;
+using Tenure.Node.Recovery;
 using Tenure.Raft;
+using Tenure.Raft.Rosters;
 
 namespace Tenure.Embedded;
 
-/// <summary>Converts the options into a node's settings. Every member calculates the same ids from the same options.</summary>
+/// <summary>Compares the options with what the directory has, and converts them into a node's settings.</summary>
 internal sealed class MemberSetup
 {
     private readonly EmbeddedOptions _options;
-    private readonly IReadOnlyList<Member> _members;
-    private readonly LogIdentity _identity;
 
     /// <param name="options">Valid options.</param>
-    public MemberSetup(EmbeddedOptions options)
+    /// <param name="stored">Null if the directory is empty.</param>
+    /// <exception cref="NodeStartException">The options do not fit the directory.</exception>
+    public MemberSetup(EmbeddedOptions options, StoppedMember? stored)
     {
         _options = options;
-        _members = [.. options.Peers.Select(peer => ToMember(peer.Key, PeerEndPoint.TryParse(peer.Value)!))];
-        _identity = new LogIdentity(
-            MemberIdentity.OfCluster(options.Cluster, _members.Select(member => member.Id)),
-            _members.Single(member => member.Name == options.Name).Id);
+        Dictionary<string, string> peers = options.Peers.ToDictionary(peer => peer.Key, peer => PeerEndPoint.TryParse(peer.Value)!.Url);
+        Member? known = stored?.Members.Members.FirstOrDefault(member => member.Id == stored.Id);
+        string address = peers.GetValueOrDefault(options.Name) ?? known?.PeerUrls[0]
+            ?? throw new NodeStartException("it is no member of its cluster any more, and Peers does not name it");
+        Self = new(options.Cluster, options.Name, address, stored?.Id ?? NewId(), peers)
+        {
+            Settings = $"Elections {options.Elections}, HeartbeatInterval {options.HeartbeatInterval.TotalMilliseconds:0} ms, "
+                + $"ElectionTimeout {options.ElectionTimeout.TotalMilliseconds:0} ms, "
+                + $"TrustRefusedConnections {options.TrustRefusedConnections}",
+        };
+        Listen = (PeerEndPoint.TryParse(options.Listen) ?? PeerEndPoint.OfUrl(address)!).ToListen();
+        if (stored is null) return;
+
+        Self = Self with
+        {
+            Cluster = stored.ClusterId,
+            Last = stored.Last,
+            Members = Introductions.MembersOf(stored.Members.Configuration, stored.Members),
+        };
+        if (ProblemWith(stored, known) is { } problem) throw new NodeStartException(problem);
     }
 
-    public NodeOptions ToNodeOptions() => new()
+    public Introduction Self { get; }
+
+    public IPEndPoint Listen { get; }
+
+    /// <summary>Whether the port needs no protection, because only this machine reaches it, or because the user says so.</summary>
+    public bool MayBeOpen => _options.AllowUnauthenticated || IPAddress.IsLoopback(Listen.Address);
+
+    public static NodeId NewId() => new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) >> 1 | 1);
+
+    /// <summary>The table of members comes from the directory or from the leader, and never from these options.</summary>
+    public NodeOptions ToNodeOptions(LogIdentity identity, MemberStreams streams, PeerHooks hooks) => new()
     {
         DataDirectory = _options.DataDirectory,
-        ClusterId = _identity.ClusterId,
-        Id = _identity.Member,
-        Members = _members,
-        ListenForPeers = _members.Count == 1 ? [] : [PeerEndPoint.TryParse(_options.Listen ?? _options.Peers[_options.Name])!.ToListen()],
-        PeerStreams = PeerStreams.Plain.With(new BlockingPeerSockets()),
+        ClusterId = identity.ClusterId,
+        Id = identity.Member,
+        // An earlier version knows by the client URLs that a member has run.
+        Members = [new Member(identity.Member, Self.Name, [Self.Address], [Self.Address])],
+        IsJoining = true,
+        ListenForPeers = [Listen],
+        PeerStreams = streams,
+        PeerHooks = hooks,
         // Most of the process belongs to the application.
         Memory = MemoryBudget.OfProcess.DividedBy(4),
         HeartbeatInterval = _options.HeartbeatInterval,
@@ -41,33 +74,19 @@ internal sealed class MemberSetup
         ActOnRefusedConnections = _options.TrustRefusedConnections,
     };
 
-    /// <summary>
-    /// Refuses a member that has lost its log. An empty directory may mean that the log was lost. If the other members
-    /// have seen this member before, it must not return, because it could break its earlier promises. If no member
-    /// responds, the cluster is treated as new.
-    /// </summary>
-    /// <exception cref="NodeStartException">The member has run before.</exception>
-    public async Task RefuseIfForgottenAsync(TimeProvider time, CancellationToken cancellationToken)
+    private string? ProblemWith(StoppedMember stored, Member? known)
     {
-        if (ClusterNode.IdentityIn(_options.DataDirectory) is not null) return;
-        IEnumerable<string> others = _members.Where(member => member.Id != _identity.Member).Select(member => member.PeerUrls[0]);
-        foreach ((ulong Cluster, MemberTable Members)? response in await Task.WhenAll(
-            others.Select(url => Discovery.QueryAsync(new Uri(url), PeerStreams.Plain, time, cancellationToken))))
-        {
-            if (response is not { } reported || reported.Cluster != _identity.ClusterId) continue;
-            if (reported.Members.Members.Any(member => member.Id == _identity.Member && member.HasRun))
-                throw new NodeStartException(
-                    $"member '{_options.Name}' has run before, but '{_options.DataDirectory}' does not contain its log");
-        }
+        string directory = $"the DataDirectory '{_options.DataDirectory}'";
+        IReadOnlyList<Member> members = stored.Members.Members;
+        NodeId[] ids = [.. stored.Members.Configuration.Members.ToArray().Select(member => member.Id), .. stored.Members.Removed];
+        if (MemberIdentity.IsOtherToken(_options.Cluster, stored.ClusterId, ids))
+            return $"{directory} belongs to a cluster whose name is not '{_options.Cluster}'; correct the option Cluster";
+        if (known is { Name: not "" } && known.Name != Self.Name && (known.PeerUrls[0] != Self.Address || !_options.IsListed))
+            return $"{directory} belongs to the member '{known.Name}'; correct the option Name";
+        // The replicas of such a list would found a second cluster.
+        return _options.IsListed || members.Any(member => Self.Peers.ContainsKey(member.Name))
+            ? null
+            : $"Peers names none of its cluster's members, which are {ClusterReport.Quote(members.Select(member => member.Name))}; "
+                + "first deploy a list with both the old and the new members";
     }
-
-    /// <summary>
-    /// The other members know by its client URLs that a member has run. An embedded member has no clients, so it
-    /// publishes its own address there.
-    /// </summary>
-    private Member ToMember(string name, PeerEndPoint address) => new(
-        new NodeId(MemberIdentity.OfMember(_options.Cluster, [address.Url]).Value),
-        name,
-        [address.Url],
-        name == _options.Name ? [address.Url] : []);
 }

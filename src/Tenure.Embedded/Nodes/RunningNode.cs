@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Tenure.Node;
+using Tenure.Raft;
 using Tenure.Server;
 using Tenure.Server.Maintenance;
 
@@ -17,38 +18,44 @@ internal sealed class RunningNode : IAsyncDisposable
     /// </summary>
     private const long HistoryBytes = 64 << 20;
 
-    private readonly ClusterCandidates? _candidates;
+    private readonly Meeting _meeting;
     private readonly AutoCompaction _compaction;
     private readonly PeriodicTask _historyLimit;
 
-    public RunningNode(ClusterNode node, EmbeddedOptions options, ElectionRuntime runtime, TimeProvider time, ILogger logger)
+    public RunningNode(
+        ClusterNode node, EmbeddedOptions options, Meeting meeting, PeerTimeouts timeouts, ElectionRuntime runtime, TimeProvider time,
+        ILogger logger)
     {
-        Node = node;
+        (Node, _meeting) = (node, meeting);
         _compaction = new AutoCompaction(node, History, time, logger);
         SizeCompaction bySize = new(node, logger);
         _historyLimit = new PeriodicTask(
             "compact the history", TimeSpan.FromSeconds(1), stop => bySize.CompactIfDueAsync(HistoryBytes, stop), node.Observer, time);
         Api = new DirectApi(node, options.ElectionTimeout);
-        if (options.Elections == EmbeddedElections.ClusterLeader) _candidates = ClusterCandidates.Start(node, options, runtime);
+        // A member with elections on the store may lead beside members of the other kind, and must then hand over to them.
+        Candidates = ClusterCandidates.Start(node, options, timeouts, runtime);
     }
 
     public ClusterNode Node { get; }
 
     /// <summary>Why the member cannot serve until it recovers by itself, as a sentence without its subject; otherwise null.</summary>
     public string? Outage => Node.Status is { IsUnavailable: true } status
-        && (!status.Condition.HasFlag(MemberCondition.Stopped) || NodeSupervisor.IsTemporary(Node.Failure))
+        && (!status.Condition.HasFlag(MemberCondition.Stopped) || Node.IsRemoved || NodeSupervisor.IsTemporary(Node.Failure))
             ? ConditionText.Of(status.Condition).First().Predicate
             : null;
 
     /// <summary>The store's API, for elections on the store.</summary>
     public DirectApi Api { get; }
 
-    public ClusterCandidates Candidates =>
-        _candidates ?? throw new InvalidOperationException("The elections of this cluster are on its store.");
+    public ClusterCandidates Candidates { get; }
+
+    /// <summary>Whether a member runs without introducing itself, as those of an earlier version do.</summary>
+    public bool MayBeOlder(NodeId member) =>
+        Node.Connected.Contains(member) && _meeting.Read(roster => roster.Others.All(other => other.Id != member));
 
     public async ValueTask DisposeAsync()
     {
-        if (_candidates is not null) await _candidates.DisposeAsync();
+        await Candidates.DisposeAsync();
         await _compaction.DisposeAsync();
         await _historyLimit.DisposeAsync();
         await Node.DisposeAsync();

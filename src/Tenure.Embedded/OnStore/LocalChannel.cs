@@ -14,7 +14,7 @@ internal sealed class LocalChannel(EmbeddedNode node) : IEtcdChannel
 {
     private readonly CancellationTokenSource _disposed = new();
 
-    public Uri Endpoint { get; } = new(PeerEndPoint.TryParse(node.Options.Peers[node.Options.Name])!.Url);
+    public Uri Endpoint { get; } = new("http://embedded.invalid");
 
     public string Name { get; } = $"the embedded member '{node.Options.Name}'";
 

@@ -40,6 +40,14 @@ internal static class Discovery
         return question;
     }
 
+    /// <summary>
+    /// A question with a one in its seventh byte. An embedded member repeats it, and introductions follow. Any other member
+    /// responds as to a plain question.
+    /// </summary>
+    public static byte[] EncodeMeeting() => [.. EncodeQuestion(6), 1, .. new byte[Handshake.HelloSize - 7]];
+
+    public static bool IsMeeting(ReadOnlySpan<byte> hello) => IsQuestion(hello) && hello[6] == 1;
+
     public static byte[] EncodeResponse(ulong clusterId, MemberTable members)
     {
         byte[] table = members.ToBytes();

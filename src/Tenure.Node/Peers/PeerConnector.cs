@@ -153,7 +153,7 @@ internal sealed class PeerConnector(
         string advice = verdict switch
         {
             // The cluster's id is stored at the first start, so correcting the flags alone changes nothing.
-            HandshakeVerdict.OtherCluster =>
+            HandshakeVerdict.OtherCluster when context.Hooks is null =>
                 ". If one of the two began with a mistyped --initial-cluster or token, correct it, and start that member "
                 + "with an empty data directory",
             HandshakeVerdict.OtherVersion =>
@@ -175,7 +175,7 @@ internal sealed class PeerConnector(
         {
             stream = await context.Streams.ConnectAsync(socket, url.Host, url.IsSecure, deadline.Token);
             _distrust = null;
-            byte[] ownUrl = Encoding.UTF8.GetBytes(context.OwnUrl);
+            byte[] ownUrl = Encoding.UTF8.GetBytes(context.OwnUrl + context.Hooks?.UrlFragment);
             byte[] words = [.. new byte[Handshake.HelloSize], .. ownUrl];
             new Handshake(version, context.ClusterId, context.Self, url.Id, (ushort)ownUrl.Length).Write(words);
             await stream.WriteAsync(words, deadline.Token);

@@ -17,6 +17,9 @@ internal sealed record PeerContext(
     TimeProvider Time,
     ILogger Logger)
 {
+    /// <summary>Null unless the member is an embedded one.</summary>
+    public PeerHooks? Hooks { get; init; }
+
     public PeerSockets Sockets => Streams.Sockets;
 
     /// <summary>The time for opening a TCP connection. It is short, because the next attempt resolves the name again.</summary>

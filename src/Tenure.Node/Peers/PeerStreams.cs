@@ -10,10 +10,12 @@ namespace Tenure.Node.Peers;
 /// <param name="tls">The certificates for connections in both directions.</param>
 /// <param name="isListeningWithTls">Whether other members must use TLS to reach this one.</param>
 /// <param name="sockets">How to wait for the sockets; by default on the thread pool.</param>
-internal sealed class PeerStreams(TlsPort tls, bool isListeningWithTls, PeerSockets? sockets = null)
+internal class PeerStreams(TlsPort tls, bool isListeningWithTls, PeerSockets? sockets = null)
 {
     /// <summary>A member without certificates. It can still connect to a member whose certificate the system trusts.</summary>
-    public static PeerStreams Plain { get; } = new(new TlsPort(new TlsSettings(), NullLogger.Instance), isListeningWithTls: false);
+    public static PeerStreams Plain { get; } = new(NoCertificates, isListeningWithTls: false);
+
+    protected static TlsPort NoCertificates => new(new TlsSettings(), NullLogger.Instance);
 
     public PeerSockets Sockets { get; } = sockets ?? PeerSockets.Asynchronous;
 
@@ -25,7 +27,7 @@ internal sealed class PeerStreams(TlsPort tls, bool isListeningWithTls, PeerSock
     /// <summary>The stream of a connection that somebody has opened to this member.</summary>
     /// <exception cref="System.Security.Authentication.AuthenticationException">The other side does not speak TLS, or its
     /// certificate is refused.</exception>
-    public async Task<Stream> AcceptAsync(Socket socket, CancellationToken cancellationToken)
+    public virtual async Task<Stream> AcceptAsync(Socket socket, CancellationToken cancellationToken)
     {
         NetworkStream plain = Sockets.Open(socket);
         return isListeningWithTls
@@ -36,7 +38,7 @@ internal sealed class PeerStreams(TlsPort tls, bool isListeningWithTls, PeerSock
     /// <summary>The stream of a connection that this member has opened.</summary>
     /// <exception cref="System.Security.Authentication.AuthenticationException">The other side does not speak TLS, or its
     /// certificate is refused.</exception>
-    public async Task<Stream> ConnectAsync(Socket socket, string host, bool isSecure, CancellationToken cancellationToken)
+    public virtual async Task<Stream> ConnectAsync(Socket socket, string host, bool isSecure, CancellationToken cancellationToken)
     {
         NetworkStream plain = Sockets.Open(socket);
         return isSecure ? await SecureAsync(
@@ -48,7 +50,7 @@ internal sealed class PeerStreams(TlsPort tls, bool isListeningWithTls, PeerSock
     public static string NameInCertificate(string host) =>
         IPEndPoints.ParseHost(host) is { } address ? $"{new IPAddress(address.GetAddressBytes())}" : host;
 
-    private static async Task<Stream> SecureAsync(NetworkStream plain, Func<SslStream, Task> handshake)
+    protected static async Task<Stream> SecureAsync(NetworkStream plain, Func<SslStream, Task> handshake)
     {
         SslStream secure = new(plain, leaveInnerStreamOpen: false);
         try

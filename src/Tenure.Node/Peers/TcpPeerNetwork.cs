@@ -44,7 +44,10 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
 
     private readonly IReadOnlyList<Socket> _listeners;
     private readonly ILogger _logger;
-    private readonly IPeerSink _sink;
+
+    /// <summary>Null without a node. No member is welcome then.</summary>
+    private readonly IPeerSink? _sink;
+
     private readonly RecentWords _refusals;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _accepting;
@@ -52,9 +55,15 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     /// <summary>The connections to known members. <see cref="ConnectTo"/> replaces the whole dictionary.</summary>
     private volatile Dictionary<NodeId, PeerSender> _senders = [];
 
+    /// <summary>The members to connect to, as the configuration has them.</summary>
+    private IReadOnlyList<PeerAddress> _peers = [];
+
+    /// <summary>Where some of them were found instead.</summary>
+    private Dictionary<NodeId, PeerAddress> _found = [];
+
     private volatile bool _isCut;
 
-    private TcpPeerNetwork(PeerContext context, IReadOnlyList<Socket> listeners, Func<MemberTable> members, IPeerSink sink)
+    private TcpPeerNetwork(PeerContext context, IReadOnlyList<Socket> listeners, Func<MemberTable> members, IPeerSink? sink)
     {
         (_context, _listeners, _members, _sink) = (context, listeners, members, sink);
         (_logger, _refusals) = (context.Logger, new RecentWords(context.Time));
@@ -118,7 +127,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         IPeerSink sink,
         TimeProvider time,
         ILogger logger,
-        PeerVersions? versions = null, PeerStreams? streams = null, TimeSpan electionTimeout = default)
+        PeerVersions? versions = null, PeerStreams? streams = null, TimeSpan electionTimeout = default, PeerHooks? hooks = null)
     {
         streams ??= PeerStreams.Plain;
         PeerContext context = new(
@@ -130,7 +139,15 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
             electionTimeout,
             streams.Sockets.TimersOf(time),
             logger);
-        return new TcpPeerNetwork(context, listeners, members, sink);
+        return new TcpPeerNetwork(context with { Hooks = hooks }, listeners, members, sink);
+    }
+
+    /// <summary>Opens the port of an embedded replica that has no node yet. It serves only introductions.</summary>
+    /// <exception cref="NodeStartException">The replica cannot listen on the address.</exception>
+    public static TcpPeerNetwork StartWithoutNode(IPEndPoint endpoint, PeerStreams streams, PeerHooks hooks, TimeProvider time, ILogger logger)
+    {
+        PeerContext context = new(0, NodeId.None, "", streams, PeerVersions.Known, TimeSpan.Zero, streams.Sockets.TimersOf(time), logger);
+        return new TcpPeerNetwork(context with { Hooks = hooks }, [Listen(endpoint)], () => MemberTable.OfFirst([]), sink: null);
     }
 
     public void Send(NodeId to, PeerFrame frame)
@@ -145,12 +162,28 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         foreach ((_, PeerSender guest) in _guests) guest.Flush();
     }
 
+    /// <summary>Dials members where they were found. If most of them move, no majority could store the new addresses first.</summary>
+    public void Relocate(IEnumerable<PeerAddress> found)
+    {
+        lock (_gate)
+        {
+            PeerAddress[] moved = [.. found.Where(peer => _senders.GetValueOrDefault(peer.Id)?.Urls.Contains(peer) is false)];
+            if (moved.Length == 0) return;
+            _found = _found.Where(known => _senders.ContainsKey(known.Key)).ToDictionary();
+            foreach (PeerAddress peer in moved) _found[peer.Id] = peer;
+            ConnectTo(_peers);
+        }
+    }
+
     public void ConnectTo(IReadOnlyList<PeerAddress> peers)
     {
         lock (_gate)
         {
             Dictionary<NodeId, PeerSender> before = _senders;
-            _senders = peers.GroupBy(peer => peer.Id).ToDictionary(
+            // An address that the cluster has stored since is the newer one.
+            foreach (PeerAddress changed in peers.Except(_peers)) _found.Remove(changed.Id);
+            _peers = peers;
+            _senders = peers.Select(peer => _found.GetValueOrDefault(peer.Id, peer)).GroupBy(peer => peer.Id).ToDictionary(
                 urls => urls.Key,
                 urls => (before.GetValueOrDefault(urls.Key) ?? _guests.GetValueOrDefault(urls.Key)) is { } known
                     && known.Urls.SequenceEqual(urls) ? known : Dial([.. urls]));
@@ -177,7 +210,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     {
         NodeId peer = urls[0].Id;
         var log = new ReachabilityLog(peer, () => NameOf(peer), _context.Time, _logger);
-        var main = new PeerDialer(urls, new PeerConnector(urls, _context, log, () => RefusedAsync(peer), _sink.Removed), log, _context);
+        var main = new PeerDialer(urls, new PeerConnector(urls, _context, log, () => RefusedAsync(peer), _sink!.Removed), log, _context);
         return new PeerSender(urls, main, log, _context);
     }
 
@@ -230,11 +263,11 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         catch (AuthenticationException exception)
         {
             string reason = exception.GetBaseException().Message.TrimEnd('.');
-            if (_refusals.IsNew(reason)) LogMessages.CallerRefused(_logger, remote, reason);
+            if (_refusals.IsNew($"{(remote as IPEndPoint)?.Address} {reason}")) LogMessages.CallerRefused(_logger, remote, reason);
         }
         catch (InvalidDataException exception)
         {
-            LogMessages.PeerSentGarbage(_logger, remote, exception.Message);
+            if (_refusals.IsNew($"{(remote as IPEndPoint)?.Address}")) LogMessages.PeerSentGarbage(_logger, remote, exception.Message);
         }
         catch (Exception exception)
             when (exception is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
@@ -254,7 +287,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
                 bytes =>
                 {
                     Interlocked.Add(ref received.Value, bytes);
-                    _sink.FramesRead();
+                    _sink!.FramesRead();
                 },
                 _stop.Token);
         }
@@ -299,17 +332,23 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
             read = Task.WhenAll(
                 _incoming.Where(connection => connection.Peer == peer && !connection.IsSilent).Select(connection => connection.Ended));
         await read.WaitAsync(DrainTimeout, _context.Time).ConfigureAwait(PeerSockets.SuppressThrowing);
-        _sink.PeerRefused(peer);
+        _sink!.PeerRefused(peer);
     }
 
     private ValueTask ArrivedAsync(NodeId peer, PeerFrame frame, CancellationToken cancellationToken) =>
-        _isCut ? ValueTask.CompletedTask : _sink.FrameArrivedAsync(peer, frame, cancellationToken);
+        _isCut ? ValueTask.CompletedTask : _sink!.FrameArrivedAsync(peer, frame, cancellationToken);
 
     /// <summary>Responds to the hello. Returns null if the connection is not from a member.</summary>
     private async Task<PeerAddress?> WelcomeAsync(Stream stream, EndPoint? remote, CancellationToken deadline)
     {
         byte[] words = new byte[Handshake.HelloSize];
         if (!await PeerConnection.TryReadExactlyAsync(stream, words, deadline)) return null;
+        if (Discovery.IsMeeting(words) && _context.Hooks is { } hooks)
+        {
+            await hooks.MeetAsync(stream, remote, _stop.Token);
+            return null;
+        }
+
         if (Discovery.IsQuestion(words))
         {
             await stream.WriteAsync(Discovery.EncodeResponse(_context.ClusterId, _members()), deadline);
@@ -324,7 +363,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         }
 
         byte[] url = new byte[hello.UrlLength];
-        if (!await PeerConnection.TryReadExactlyAsync(stream, url, deadline)) return null;
+        if (!await PeerConnection.TryReadExactlyAsync(stream, url, deadline) || _sink is null) return null;
 
         HandshakeVerdict verdict = hello.JudgedBy(_context.Versions, _context.ClusterId, _context.Self, _members().Removed);
         if (verdict == HandshakeVerdict.Welcome && _context.Streams.MemberCheck is { } check)
@@ -332,7 +371,11 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         Handshake.WriteReply(words, _context.Versions.Newest, verdict);
         await stream.WriteAsync(words.AsMemory(0, Handshake.ReplySize), deadline);
         if (verdict == HandshakeVerdict.Welcome)
-            return PeerAddress.TryParse(hello.From, Encoding.UTF8.GetString(url)) ?? new PeerAddress(hello.From, "", 0);
+        {
+            string announced = Encoding.UTF8.GetString(url);
+            _context.Hooks?.Welcomed(hello.From, announced);
+            return PeerAddress.TryParse(hello.From, announced) ?? new PeerAddress(hello.From, "", 0);
+        }
 
         if (_refusals.IsNew($"{hello.From} {verdict}")) LogMessages.PeerTurnedAway(_logger, remote, hello.From, hello.ClusterId, verdict);
         return null;

@@ -53,14 +53,16 @@ internal static class NewCluster
     /// after a restore, because a cluster with the same list may have given out tokens before it lost all its disks.
     /// </summary>
     /// <param name="members">Their ids are random, so the cluster's id is new too.</param>
+    /// <returns>The id of the new cluster.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static void Found(IDisk disk, string token, NodeId self, IReadOnlyList<Member> members) => Write(
-        disk,
-        new LogIdentity(MemberIdentity.OfCluster(token, members.Select(member => member.Id)), self),
-        new NodeSnapshot(
-            new LogPosition(new Term(1), new LogIndex(1)),
-            MemberTable.OfFirst(members).ToBytes(),
-            StoreRoot.Empty.RaisedTo(StoreRoot.Empty.Revision.Next)));
+    public static ulong Found(IDisk disk, string token, NodeId self, IReadOnlyList<Member> members)
+    {
+        ulong cluster = MemberIdentity.OfCluster(token, members.Select(member => member.Id));
+        StoreRoot store = StoreRoot.Empty.RaisedTo(StoreRoot.Empty.Revision.Next);
+        var first = new LogPosition(new Term(1), new LogIndex(1));
+        Write(disk, new LogIdentity(cluster, self), new NodeSnapshot(first, MemberTable.OfFirst(members).ToBytes(), store));
+        return cluster;
+    }
 
     /// <summary>
     /// Makes a member the only one of a new cluster, with the data in its directory. The old cluster's id counts as

@@ -2,7 +2,7 @@ namespace Tenure.Node.Tls;
 
 /// <summary>
 /// Keeps a log readable. A caller that is refused usually tries again at once, and each reason is then logged only once
-/// a minute.
+/// a minute. At most 100 reasons are logged in that time.
 /// </summary>
 internal sealed class RecentWords(TimeProvider time)
 {
@@ -18,7 +18,8 @@ internal sealed class RecentWords(TimeProvider time)
         lock (_gate)
         {
             if (_loggedAt.TryGetValue(text, out long then) && time.GetElapsedTime(then) < Silence) return false;
-            if (_loggedAt.Count == Max) _loggedAt.Clear();
+            foreach (string old in _loggedAt.Keys.Where(key => time.GetElapsedTime(_loggedAt[key]) >= Silence).ToArray()) _loggedAt.Remove(old);
+            if (_loggedAt.Count == Max) return false;
             _loggedAt[text] = time.GetTimestamp();
             return true;
         }

@@ -19,6 +19,9 @@ internal sealed record Introduction(string ClusterName, string Name, string Addr
     /// <summary>Only in a response: whether its cluster has removed the caller, or has replaced the caller's whole cluster.</summary>
     public bool HasRemovedCaller { get; init; }
 
+    /// <summary>The options that should be equal on all members, as a text for messages.</summary>
+    public string Settings { get; init; } = "";
+
     public Presence Presence { get; init; }
 
     public bool Leads { get; init; }

@@ -58,7 +58,21 @@ function showReplicas() {
     putActions(cells[6], [replicaAction(replica)], withoutOverrides(replica.name));
   });
   putOrHide(byId("replica-note"), state.replicas.note);
+  showEmbedded();
   showProblems();
+}
+
+function showEmbedded() {
+  const { embedded } = state;
+  byId("embedded-section").hidden = !embedded;
+  if (!embedded) return;
+  fill(byId("embedded-rows"), embedded.rows, row => `${row.name} ${row.address}`, ["name", "name wide", "", ""], (cells, row) => {
+    put(cells[0], row.name);
+    put(cells[1], row.address);
+    put(cells[2], row.role);
+    putMarked(cells[3], row.fault ? [row.fault, "bad"] : [`lag ${row.lagMilliseconds} ms`, "good"]);
+  });
+  put(byId("embedded-note"), `Of the voters, ${embedded.tolerance}.`);
 }
 
 function showProblems() {

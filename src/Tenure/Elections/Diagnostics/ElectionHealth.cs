@@ -91,6 +91,7 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
             Role = readings.Select(reading => reading.Role).FirstOrDefault(role => role is not null),
             Warnings = [.. readings.SelectMany(reading => reading.Warnings)],
             Details = readings.SelectMany(reading => reading.Details),
+            Members = readings.Select(reading => reading.Members).FirstOrDefault(members => members is not null),
             Data = readings.SelectMany(reading => reading.Data),
         };
     }

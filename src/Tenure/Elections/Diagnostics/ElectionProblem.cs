@@ -26,6 +26,18 @@ internal sealed record ElectionProblem(string Kind, string Message, bool IsFatal
     /// <summary>An embedded member delays or refuses writes, or is behind its cluster.</summary>
     public const string MemberOverloaded = "member_overloaded";
 
+    /// <summary>An embedded replica waits for its cluster, or has left it.</summary>
+    public const string NotAMember = "not_a_member";
+
+    /// <summary>An embedded member reaches too few voters.</summary>
+    public const string NoMajority = "no_majority";
+
+    /// <summary>A peer of an embedded member has the data of another cluster.</summary>
+    public const string OtherCluster = "other_cluster";
+
+    /// <summary>An embedded member accepts anybody who reaches its port.</summary>
+    public const string Unauthenticated = "unauthenticated";
+
     /// <summary>The kinds that every election can have. An <see cref="IWorkloadMonitor"/> can add more.</summary>
     public static readonly string[] Kinds = [ServiceUnreachable, NoLeader, WorkFailing, TokenRefused, OtherKind];
 

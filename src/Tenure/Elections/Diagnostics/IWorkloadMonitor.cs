@@ -24,6 +24,9 @@ internal sealed record WorkloadStatus(IReadOnlyList<ElectionProblem> Problems)
     /// <summary>Further parts of the health check's description.</summary>
     public IEnumerable<string> Details { get; init; } = [];
 
+    /// <summary>Null unless the backend is an embedded cluster.</summary>
+    public MemberList? Members { get; init; }
+
     /// <summary>Entries for the health check's data. Those without a value are left out.</summary>
     public IEnumerable<(string Key, object? Value)> Data { get; init; } = [];
 }

@@ -65,7 +65,8 @@ public static partial class TenureDiagnostics
     /// <summary>
     /// A problem: <c>service_unreachable</c>, <c>no_leader</c>, <c>work_failing</c>, <c>token_refused</c> or <c>other_kind</c>.
     /// An election with a job also has <c>job_overdue</c>, <c>job_failing</c>, <c>job_in_future</c>,
-    /// <c>job_conflict</c> and <c>job_unreadable</c>. One on an embedded member also has <c>member_overloaded</c>.
+    /// <c>job_conflict</c> and <c>job_unreadable</c>. One on an embedded member also has <c>member_overloaded</c>,
+    /// <c>not_a_member</c>, <c>no_majority</c>, <c>other_cluster</c> and <c>unauthenticated</c>.
     /// </summary>
     public const string ProblemTag = "tenure.problem";
 

@@ -21,6 +21,7 @@ internal sealed class LeaderElectionHealthCheck(LeaderElection election) : IHeal
         if (isTakenOut) data.Add("takenOut", true);
         if (problems.Count > 0) data.Add("problems", string.Join(',', problems.Select(problem => problem.Kind).Distinct()));
         if (workload.Warnings.Count > 0) data.Add("warnings", string.Join(',', workload.Warnings.Select(each => each.Kind).Distinct()));
+        if (workload.Members is { } members) data.Add("spareVoters", members.Spare);
         foreach ((string key, object? value) in workload.Data)
         {
             if (value is not null) data.Add(key, value);
@@ -29,6 +30,7 @@ internal sealed class LeaderElectionHealthCheck(LeaderElection election) : IHeal
         string role = $"'{election.Name}': {(isTakenOut ? "is taken out" : workload.Role ?? RoleOfCandidate(token))}";
         IEnumerable<string> messages = workload.ProblemsAndWarnings.Select(problem => problem.Message);
         string description = string.Join("; ", [role, .. messages, .. workload.Details]);
+        if (workload.Members is not null) description += $"; {workload.Members.Describe(withLag: true)}";
         return Task.FromResult(new HealthCheckResult(StatusOf(problems, context), description, data: data));
     }
 

@@ -20,6 +20,12 @@ internal sealed record PeerEndPoint(string Host, int Port)
         return IPEndPoints.ToBind(new IPEndPoint(address, Port), []);
     }
 
+    /// <summary>The opposite of <see cref="Url"/>. Returns null if the text is not valid.</summary>
+    public static PeerEndPoint? OfUrl(string? url) =>
+        url?.StartsWith("http://", StringComparison.Ordinal) is true && Uri.TryCreate(url, UriKind.Absolute, out _)
+            ? TryParse(url["http://".Length..])
+            : null;
+
     /// <summary>Reads a host and a port. Returns null if the text is not valid.</summary>
     public static PeerEndPoint? TryParse(string? text)
     {

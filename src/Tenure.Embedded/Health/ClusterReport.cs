@@ -1,0 +1,128 @@
+using Tenure.Raft.Rosters;
+
+namespace Tenure.Embedded;
+
+/// <summary>What one replica says about its cluster at one moment, for the health check, the dashboard and the log.</summary>
+internal sealed class ClusterReport
+{
+    private readonly Introduction _own;
+    private readonly Introduction[] _all;
+    private readonly Contact[] _contacts;
+    private readonly KnownMember[] _voters;
+
+    /// <param name="step">What the replica waits for; null if it has a log.</param>
+    /// <param name="isExposed">Whether anybody who reaches its port is accepted, although no option allows that.</param>
+    public ClusterReport(Introduction own, Roster roster, AdmissionStep? step, EmbeddedOptions options, bool isExposed)
+    {
+        (_own, _contacts) = (own, [.. roster.Contacts]);
+        _all = [own, .. roster.Others.Where(other => other.Cluster == 0 || other.Cluster == own.Cluster)];
+        _voters = [.. own.Members.Where(member => member.IsVoter)];
+        string subject = $"the embedded member '{own.Name}'";
+        if (step is not null)
+        {
+            Problems = [new(ElectionProblem.NotAMember, $"{subject} {Describe(step)}")];
+            return;
+        }
+
+        int spare = _voters.Count(voter => ReplicaOf(voter) is { Fault: null }) - ((_voters.Length / 2) + 1);
+        if (_voters.Length > 0) Members = new([.. own.Members.Select(ToRow).OrderBy(row => row.Name, StringComparer.Ordinal)], spare);
+        Introduction? foreign = roster.Others.Except(_all).FirstOrDefault(other => other.HasData() && own.HasData());
+        Problems = Found(
+            (ElectionProblem.NoMajority, own.Fault is null || _voters.Length == 0 ? null : DescribeLostMajority(subject)),
+            (ElectionProblem.OtherCluster, foreign is null ? null : $"'{foreign.Name}' at {Typed(foreign.Address)} belongs to another "
+                + "cluster, so there can be two leaders: correct Peers, or stop the replicas of one cluster and empty their DataDirectory"),
+            (ElectionProblem.Unauthenticated, !isExposed ? null : $"anybody who reaches {subject} is accepted, " + (options.HasCredentials
+                ? "until all members run with the Secret or a certificate"
+                : "so deploy a Secret or a CertificateFile, or set AllowUnauthenticated")));
+        Warnings = Found(
+            ("member_missing", own.Members.Where(member => ReplicaOf(member) is null && (member.IsVoter || IsListed(member))).ToArray()
+                is [_, ..] missing ? $"no response from {Locate(missing.Select(member => (member.Name, member.Address)))}" : null),
+            ("members_differ", DescribeDifference()),
+            ("even_members", own.Peers.Count % 2 == 1 ? null : $"Peers has {own.Peers.Count} members: 3 can lose one of them, "
+                + "5 can lose two; an even number can lose no more than the odd number below it"),
+            ("recovery_pending", options.RecoverFrom?.Trim().EndsWith($"@{own.Cluster:x}", StringComparison.Ordinal) is not true
+                ? null
+                : "RecoverFrom names this cluster, and replaces it if that member starts without a majority; remove it if none was lost"));
+    }
+
+    /// <summary>Null until this replica knows the members.</summary>
+    public MemberList? Members { get; }
+
+    public ElectionProblem[] Problems { get; }
+
+    public ElectionProblem[] Warnings { get; } = [];
+
+    /// <summary>The value of <see cref="EmbeddedOptions.RecoverFrom"/> for a member. It names the cluster, so it works only once.</summary>
+    public static string RecoveryKeyOf(Introduction member) => $"{member.Name}@{member.Cluster:x}";
+
+    public static string Quote(IEnumerable<string> names) =>
+        string.Join(", ", names.Order(StringComparer.Ordinal).Select(name => $"'{name}'"));
+
+    private static string Typed(string url) => url[(url.IndexOf("//", StringComparison.Ordinal) + 2)..];
+
+    private static ElectionProblem[] Found(params (string Kind, string? Message)[] findings) =>
+        [.. findings.Where(finding => finding.Message is not null).Select(finding => new ElectionProblem(finding.Kind, OneLine.Of(finding.Message!)))];
+
+    private Introduction? ReplicaOf(KnownMember member) => Array.Find(_all, replica => replica.Id == member.Id);
+
+    private bool IsListed(KnownMember member) => _own.Peers.ContainsKey(member.Name);
+
+    private MemberRow ToRow(KnownMember member)
+    {
+        Introduction? replica = ReplicaOf(member);
+        string role = replica is { Leads: true } ? "leader" : member.IsVoter ? "voter" : "learner";
+        string? fault = replica is null ? "does not respond" : replica.Fault is null ? null : OneLine.Of(replica.Fault);
+        string name = replica?.Name ?? member.Name;
+        return new(name, Typed(member.Address), _own.Peers.ContainsKey(name) ? role : $"{role}, not in Peers", fault)
+        {
+            LagMilliseconds = fault is null ? (long)replica!.Lag.TotalMilliseconds : null,
+        };
+    }
+
+    private string Describe(AdmissionStep step) => step switch
+    {
+        AwaitPeers { Names: [_, ..] names } =>
+            $"waits for {Locate(names.Select(name => (name, _own.Peers[name])))}. A new cluster begins when all replicas in Peers run, "
+            + "so start them together, and not one after the other is ready",
+        AwaitCluster { Member: var member } when member.Members.FirstOrDefault(known => known.Name == _own.Name) is { } former =>
+            $"has an empty DataDirectory. It returns when a majority of the members runs, and the former '{former.Name}' does not respond",
+        AwaitCluster { Member.Name: var name } =>
+            $"waits until the cluster of '{name}' adds it. Its leader must run this version, and reach {Typed(_own.Address)}",
+        _ => "has met all replicas in Peers, and waits for the cluster to begin",
+    };
+
+    /// <summary>Names replicas, each with the reason why it does not count.</summary>
+    private string Locate(IEnumerable<(string Name, string Address)> replicas) => OneLine.Of(string.Join(
+        ", ",
+        from replica in replicas.Order()
+        let reason = Array.Find(_contacts, contact => contact.Address == replica.Address) switch
+        {
+            { Peer: { } peer } when peer.Name != replica.Name => $"'{peer.Name}' responds there",
+            { Peer: { } peer } => _own.Cluster == 0 ? $"its Peers differ: {ListOf(peer)}" : "it has lost its log",
+            var failed => failed?.Failure ?? "not tried yet",
+        }
+        select $"'{replica.Name}' at {Typed(replica.Address)} ({reason})"));
+
+    private static string ListOf(Introduction replica) =>
+        string.Join(", ", replica.Peers.Select(peer => $"{peer.Key}={Typed(peer.Value)}").Order(StringComparer.Ordinal));
+
+    private string? DescribeLostMajority(string subject)
+    {
+        Introduction[] survivors = [.. _all.Where(replica => replica.Cluster == _own.Cluster)];
+        if (Admission.HasMajority(_voters, survivors)) return null;
+        Introduction best = survivors.OrderByDescending(one => one.Last).ThenBy(one => one.Name, StringComparer.Ordinal).First();
+        return $"{subject} reaches no majority of the voters, which are {Quote(_voters.Select(voter => voter.Name))}. Start them with "
+            + $"their data, also if Peers no longer names them. Only if most are gone for good, set RecoverFrom to '{RecoveryKeyOf(best)}'";
+    }
+
+    private string? DescribeDifference()
+    {
+        if (Array.Find(_all, other => !other.HasListOf(_own)) is { } listing)
+            return $"'{listing.Name}' has other Peers ({ListOf(listing)}), and the voters change when all running members have the same";
+        if (Array.Find(_all, other => other.Settings != _own.Settings) is { } unlike)
+            return $"'{unlike.Name}' has {unlike.Settings}, but '{_own.Name}' has {_own.Settings}";
+        return _own.Peers.Where(peer => _own.Members.All(member => member.Name != peer.Key)).ToArray() is [_, ..] absent && _voters is not []
+            ? $"the cluster cannot follow Peers without {Locate(absent.Select(peer => (peer.Key, peer.Value)))}"
+            : null;
+    }
+}

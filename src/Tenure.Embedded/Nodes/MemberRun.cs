@@ -1,0 +1,157 @@
+using Microsoft.Extensions.Logging;
+using Tenure.Node;
+using Tenure.Node.Log;
+using Tenure.Node.Peers;
+using Tenure.Node.Recovery;
+using Tenure.Node.Tls;
+using Tenure.Protocols;
+using Tenure.Raft.Rosters;
+
+namespace Tenure.Embedded;
+
+/// <summary>
+/// One run of a member with one id: it waits for its admission if it has no log, and then runs a node until that stops. The
+/// decisions are those of <see cref="Admission"/> and <see cref="MemberPlan"/> (ADR 108).
+/// </summary>
+internal sealed class MemberRun : IAsyncDisposable
+{
+    private readonly EmbeddedOptions _options;
+    private readonly ElectionRuntime _runtime;
+    private readonly ILogger _logger;
+    private readonly MemberDirectory _directory;
+    private readonly MemberSetup _setup;
+    private readonly MemberStreams _streams;
+    private readonly ExpiryWarnings _expiry;
+    private readonly PeerTimeouts _timeouts;
+    private readonly PeerHooks _hooks;
+    private readonly ClusterLog _log;
+
+    /// <summary>Null once the node runs, because it has a whole store.</summary>
+    private StoppedMember? _stored;
+
+    /// <param name="directory">This run disposes of it.</param>
+    /// <exception cref="NodeStartException">The options do not fit the directory.</exception>
+    /// <exception cref="TlsFileException">A certificate's file cannot be used.</exception>
+    public MemberRun(EmbeddedOptions options, MemberDirectory directory, Func<Presence> presence, ElectionRuntime runtime, ILogger logger)
+    {
+        (_options, _directory, _runtime, _logger) = (options, directory, runtime, logger);
+        _stored = directory.Read();
+        _setup = new MemberSetup(options, _stored);
+        if (directory.IsAuthenticated && !options.HasCredentials && !options.AllowUnauthenticated)
+            throw new NodeStartException("the other members accept only authenticated connections; set the Secret or the certificate again");
+        bool allowsPlain = options.AllowUnauthenticated || (_stored is not null && !directory.IsAuthenticated);
+        _streams = new MemberStreams(options, allowsPlain, logger);
+        Meeting = new Meeting(() => _setup.Self with { Presence = presence() }, _streams, runtime, logger);
+        _streams.KnownUrls = () => _setup.Self.Peers.Values.Concat(Meeting.Own.Members.Select(member => member.Address));
+        _timeouts = new PeerTimeouts(options.ShortestElectionTimeout);
+        _hooks = new PeerHooks(Meeting.ServeAsync, _timeouts.Note) { UrlFragment = _timeouts.OwnFragment };
+        _expiry = new ExpiryWarnings(() => _streams.Certificates, runtime.Time, logger);
+        _log = new ClusterLog(options.Name, runtime, logger);
+    }
+
+    public Meeting Meeting { get; }
+
+    /// <summary>Null until the first look at the other replicas.</summary>
+    public ClusterReport? Report { get; private set; }
+
+    /// <summary>Returns the node as soon as this replica has a cluster.</summary>
+    /// <param name="waits">Called when nothing refuses this replica, but it has to wait for others.</param>
+    /// <exception cref="NodeStartException">The member is refused, or cannot use its directory or its port.</exception>
+    public async Task<RunningNode> StartAsync(Action waits, TimeProvider time, CancellationToken stop)
+    {
+        Introduction self = _setup.Self;
+        ulong cluster = self.Cluster;
+        if (_stored is null || _options.RecoverFrom?.Trim() == ClusterReport.RecoveryKeyOf(self))
+        {
+            // The node will open the port again. Until then, it serves only introductions.
+            await using TcpPeerNetwork port = TcpPeerNetwork.StartWithoutNode(_setup.Listen, _streams, _hooks, time, _logger);
+            MonotonicTime since = _runtime.Clock.Now;
+            for (Meeting.Refresh(); !Meeting.HasPolledAll; Meeting.Refresh()) await _runtime.DelayAsync(Meeting.Interval / 8, stop);
+            cluster = _stored is null ? await AwaitAdmissionAsync(waits, since, stop) : Recover(_stored);
+        }
+
+        if (_directory.IsAuthenticated == _streams.AllowsPlain) MemberDirectory.SetAuthenticated(_options.DataDirectory, !_streams.AllowsPlain);
+        _stored = null;
+        _directory.Dispose();
+        ClusterNode node = ClusterNode.Start(_setup.ToNodeOptions(new LogIdentity(cluster, self.Id), _streams, _hooks), time, _logger);
+        Meeting.Node = node;
+        return new RunningNode(node, _options, Meeting, _timeouts, _runtime, time, _logger);
+    }
+
+    /// <summary>Reports the other replicas to the node, until it stops.</summary>
+    public async Task AttendAsync(ClusterNode node, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested && !node.Completion.IsCompleted)
+        {
+            Meeting.Refresh();
+            Introduction own = Meeting.Own;
+            if (Meeting.Read(roster => Admission.MustStartOver(own, roster))) node.StopRemoved();
+            // Earlier versions derived an id from an address, so a member of another cluster can have a member's id.
+            else node.Report(own, [.. Meeting.Read(roster => roster.Others).Where(other => other.Cluster == 0 || other.Cluster == own.Cluster)]);
+            RefusePlainIfAllCan(node, own);
+            Publish(own, step: null);
+            await node.Completion.WaitAsync(Meeting.Interval, _runtime.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Meeting.DisposeAsync();
+        _expiry.Dispose();
+        _directory.Dispose();
+    }
+
+    private async Task<ulong> AwaitAdmissionAsync(Action waits, MonotonicTime since, CancellationToken stop)
+    {
+        for (; ; await _runtime.DelayAsync(Meeting.Interval, stop))
+        {
+            Meeting.Refresh();
+            Introduction own = Meeting.Own;
+            AdmissionStep step = Meeting.Read(roster => Admission.Decide(own, roster, since, _runtime.Clock.Now));
+            if (step is Join join) return join.Cluster;
+            if (step is not AwaitCluster && !_options.HasCredentials && !_setup.MayBeOpen && (step is Found || Report is null))
+                throw new NodeStartException(
+                    $"anybody who reaches {_setup.Listen} could become a member; set the same Secret on all replicas, "
+                    + "or a CertificateFile, or AllowUnauthenticated");
+            if (step is Found cluster) return _directory.Found(own, cluster);
+            Publish(own, step);
+            waits();
+        }
+    }
+
+    private ulong Recover(StoppedMember stored)
+    {
+        Introduction own = _setup.Self;
+        Introduction[] survivors = [own, .. Meeting.Read(roster => roster.Others).Where(other => other.Cluster == own.Cluster)];
+        if (Admission.HasMajority(own.Members, survivors))
+            throw new NodeStartException("RecoverFrom names it, but a majority of the members runs; remove that option");
+        if (survivors.MaxBy(survivor => survivor.Last) is { } best && best.Last > own.Last)
+            throw new NodeStartException($"'{best.Name}' has later writes; set RecoverFrom to '{ClusterReport.RecoveryKeyOf(best)}'");
+        ulong cluster = _directory.Recover(own, stored);
+        _logger.ClusterRecovered(own.Name);
+        return cluster;
+    }
+
+    /// <summary>A member that has got its credentials in a deployment must still accept those that wait for their turn.</summary>
+    private void RefusePlainIfAllCan(ClusterNode node, Introduction own)
+    {
+        if (!_streams.AllowsPlain || !_options.HasCredentials || _options.AllowUnauthenticated || own.Members.Count == 0) return;
+        if (!own.Members.All(member => member.Id == own.Id || Meeting.IsEncrypted(member.Address))) return;
+        _streams.RefusePlain();
+        try
+        {
+            MemberDirectory.SetAuthenticated(_options.DataDirectory, true);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            node.Observer.TaskFailed("store that all members are authenticated", exception);
+        }
+    }
+
+    private void Publish(Introduction own, AdmissionStep? step)
+    {
+        bool isExposed = _streams.AllowsPlain && !_setup.MayBeOpen;
+        Report = Meeting.Read(roster => new ClusterReport(own, roster, step, _options, isExposed));
+        _log.Write(Report);
+    }
+}
