@@ -28,6 +28,19 @@ public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared)
             applied.ErrorText);
     }
 
+    /// <summary>The server also validates the names of the variables, which have the dashes of the pods' names.</summary>
+    [SkippableFact]
+    public async Task The_embedded_cluster_is_what_an_api_server_accepts()
+    {
+        ApiServer server = await shared.Server;
+
+        CommandOutput applied = await Kubectl.ApplyAsync(server, "embedded.yaml");
+
+        applied.Lines.ShouldBe(
+            ["service/report-members created", "poddisruptionbudget.policy/report created", "statefulset.apps/report created"],
+            applied.ErrorText);
+    }
+
     [SkippableFact]
     public async Task The_deployment_of_the_production_checklist_is_what_an_api_server_accepts()
     {

@@ -69,7 +69,7 @@ internal static class TakeoverMeasurement
         return newest;
     }
 
-    private static void Report(string what, List<double> times)
+    public static void Report(string what, List<double> times)
     {
         times.Sort();
         Console.WriteLine(string.Create(

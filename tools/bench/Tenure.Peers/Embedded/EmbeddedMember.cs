@@ -13,6 +13,9 @@ internal static class EmbeddedMember
 {
     public static readonly string[] Libraries = ["Tenure", "DotNext"];
 
+    /// <summary>Turns on TLS for Tenure, as a cluster beyond loopback has it. DotNext runs without.</summary>
+    private const string Secret = "the members of this benchmark listen only on loopback";
+
     /// <summary>Runs until its standard input closes.</summary>
     public static async Task<int> RunAsync(string library, int own, int[] ports, string folder)
     {
@@ -23,7 +26,7 @@ internal static class EmbeddedMember
 
     private static async Task RunTenureAsync(int own, int[] ports, string folder)
     {
-        EmbeddedOptions options = new() { Name = $"n{own}", DataDirectory = Path.Combine(folder, $"{own}") };
+        EmbeddedOptions options = new() { Name = $"n{own}", DataDirectory = Path.Combine(folder, $"{own}"), Secret = Secret };
         foreach (int port in ports) options.Peers[$"n{port}"] = $"127.0.0.1:{port}";
         using LeaderElection election = EmbeddedElection.Create("work", options);
         await Task.WhenAll(FollowAsync(), LeadAsync(async () => (await election.CampaignAsync()).Lost));
