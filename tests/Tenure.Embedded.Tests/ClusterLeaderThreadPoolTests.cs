@@ -24,6 +24,9 @@ public sealed class ClusterLeaderThreadPoolTests : ThreadPoolContract
     public async Task Members_connect_and_elect_a_leader_while_the_pool_is_starved()
     {
         using NodeSet set = new();
+        EmbeddedNode[] founders = [.. NodeSet.Names.Select(name => new EmbeddedNode(set.OptionsOf(name)))];
+        await Task.WhenAll(founders.Select(node => node.RunningAsync())).WaitAsync(Deadline);
+        foreach (EmbeddedNode node in founders) await node.DisposeAsync();
         await using ClusterNode first = Start("a");
         ClusterNode second;
         bool isElected;
@@ -37,7 +40,12 @@ public sealed class ClusterLeaderThreadPoolTests : ThreadPoolContract
         await second.DisposeAsync();
         isElected.ShouldBeTrue();
 
-        ClusterNode Start(string name) =>
-            ClusterNode.Start(new MemberSetup(set.OptionsOf(name)).ToNodeOptions(), TimeProvider.System, NullLogger.Instance);
+        ClusterNode Start(string name)
+        {
+            EmbeddedOptions options = set.OptionsOf(name, member => member.Secret = new string('s', 32));
+            NodeOptions node = new MemberSetup(options, stored: null).ToNodeOptions(
+                ClusterNode.IdentityIn(options.DataDirectory)!.Value, new MemberStreams(options, false, NullLogger.Instance), hooks: null);
+            return ClusterNode.Start(node, TimeProvider.System, NullLogger.Instance);
+        }
     }
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Tenure.Node.Peers;
 
 namespace Tenure.Embedded.Tests;
 
@@ -17,7 +18,7 @@ public sealed class EmbeddedSettingsTests : SettingsSuite<EmbeddedOptions>
             AutoElectionTimeout = true,
         };
 
-        new MemberSetup(options).ToNodeOptions().Tuning!.Min.ShouldBe(options.ElectionTimeout);
+        new MemberSetup(options, stored: null).ToNodeOptions(default, PeerStreams.Plain, hooks: null).Tuning!.Min.ShouldBe(options.ElectionTimeout);
     }
 
     protected override void Use(LeaderElectionBuilder election, IConfiguration section) => election.UseEmbedded(section);

@@ -16,10 +16,13 @@ public sealed class FullDiskTests
         await using SmallDisk disk = await SmallDisk.MountAsync(Directory.CreateDirectory(set.OptionsOf("a").DataDirectory).FullName);
         await using EmbeddedNode other = new(set.OptionsOf("b", options => options.Elections = kind));
         await using EmbeddedNode node = new(set.OptionsOf("a", options => options.Elections = kind));
-        await other.StartAsync();
+        await using EmbeddedNode third = new(set.OptionsOf("c", options => options.Elections = kind));
+        await Task.WhenAll(other.StartAsync(), third.StartAsync());
         using LeaderElection election = EmbeddedElection.Create("work", node);
         Node.ClusterNode first = (await node.RunningAsync()).Node;
         await first.Published.WaitAsync(deadline.Token);
+        await other.RunningAsync();
+        await third.DisposeAsync();
 
         disk.Fill();
         await Should.ThrowAsync<Node.NodeException>(first.DefragmentAsync(deadline.Token).AsTask());

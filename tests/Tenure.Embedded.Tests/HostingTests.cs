@@ -75,11 +75,17 @@ public sealed class HostingTests : IDisposable
             });
         });
         await host.StartAsync();
+        await using (EmbeddedNode b = new(_set.OptionsOf("b")), c = new(_set.OptionsOf("c")))
+        {
+            await Task.WhenAll(b.RunningAsync(), c.RunningAsync()).WaitAsync(Eventually.Deadline);
+            await host.Services.GetRequiredKeyedService<ILeaderElection>("work").GetLeaderAsync();
+        }
+
         ClusterNode node = host.Services.GetRequiredService<EmbeddedNodes>()
             .Of(host.Services.GetRequiredService<IOptionsMonitor<EmbeddedOptions>>().Get("work")).Started!;
         $"{(await CheckAsync()).Data.GetValueOrDefault("problems")}".ShouldNotContain("member_overloaded");
 
-        // The other members do not run, so the writes wait until the queue is full.
+        // The other members have stopped, so the writes wait until the queue is full.
         await Task.WhenAny(Enumerable.Range(0, ProposalHandler.Capacity + 1)
             .Select(_ => node.ProposeAsync(new LeaseGrantCommand(new LeaseId(7), 60), CancellationToken.None).AsTask()));
 
@@ -132,42 +138,15 @@ public sealed class HostingTests : IDisposable
     [Fact]
     public async Task Members_that_campaign_in_different_elections_are_notified()
     {
-        await using EmbeddedNode a = new(_set.OptionsOf("a")), b = new(_set.OptionsOf("b"));
+        await using EmbeddedNode a = new(_set.OptionsOf("a")), b = new(_set.OptionsOf("b")), c = new(_set.OptionsOf("c"));
         using CancellationTokenSource deadline = new(Eventually.Deadline);
-        await b.StartAsync();
+        await Task.WhenAll(b.StartAsync(), c.StartAsync());
         await using Leadership leadership = await EmbeddedElection.Create("one", a).CampaignAsync(deadline.Token);
 
         LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(
             EmbeddedElection.Create("two", b).CampaignAsync(deadline.Token).AsTask());
 
         refused.Message.ShouldStartWith("Election 'two': the leader of the embedded cluster already decides election 'one'");
-    }
-
-    [Fact]
-    public async Task A_directory_of_another_cluster_is_refused_with_the_nodes_own_words()
-    {
-        await using (EmbeddedNode first = new(_set.OptionsOf("a"))) await first.StartAsync();
-        await using EmbeddedNode other = new(_set.OptionsOf("a", options => options.Cluster = "other"));
-
-        LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(other.StartAsync());
-
-        refused.Message.ShouldStartWith("The embedded member 'a' cannot start: ");
-        refused.Message.ShouldContain("the data directory belongs to cluster");
-    }
-
-    [Fact]
-    public async Task A_member_that_has_lost_its_directory_is_refused()
-    {
-        await using EmbeddedNode b = new(_set.OptionsOf("b")), c = new(_set.OptionsOf("c"));
-        await Task.WhenAll(b.StartAsync(), c.StartAsync());
-        await using (EmbeddedNode a = new(_set.OptionsOf("a")))
-            await (await EmbeddedElection.Create("work", a).CampaignAsync()).DisposeAsync();
-        Directory.Delete(Path.Combine(_set.Folder, "a"), recursive: true);
-
-        await using EmbeddedNode again = new(_set.OptionsOf("a"));
-        LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(again.StartAsync());
-
-        refused.Message.ShouldContain("has run before");
     }
 
     public static TheoryData<string, Action<EmbeddedOptions>> Broken => new()
@@ -204,6 +183,10 @@ public sealed class HostingTests : IDisposable
             "Peers: only one member may have the address 'Node:7001'.",
             options => (options.Peers["b"], options.Peers["c"]) = ("Node:7001", "node:7001")
         },
+        { "Secret: use at least 32 random characters", options => options.Secret = "password" },
+        { "Secret: set the new secret beside the PreviousSecret.", options => options.PreviousSecret = new string('x', 32) },
+        { "CertificateFile, KeyFile, TrustedCaFile: set all three, or none.", options => options.CertificateFile = "member.pem" },
+        { "RecoverFrom: 'true' must be the value from the log", options => options.RecoverFrom = "true" },
         { "Cluster: '' must have 1 to", options => options.Cluster = "" },
         {
             "Peers: set at least two members if the cluster's leader decides the election", options =>

@@ -67,15 +67,15 @@ public sealed class LeaseTests : IAsyncLifetime
     {
         using LeaderElection election = EmbeddedElection.Create("work", _nodes[0]);
         using CancellationTokenSource deadline = new(Eventually.Deadline);
-        List<long> tokens = [];
+        List<(long Token, long Term)> turns = [];
         for (int turn = 0; turn < 3; turn++)
         {
             await using Leadership leadership = await election.CampaignAsync(deadline.Token);
-            tokens.Add(leadership.Token.Number);
-            (await _nodes[0].RunningAsync()).Node.Status.Term.Value.ShouldBe((ulong)leadership.Token.Number);
+            turns.Add((leadership.Token.Number, (long)(await _nodes[0].RunningAsync()).Node.Status.Term.Value));
         }
 
-        tokens.ShouldBe(tokens.Order().Distinct());
+        turns.ShouldBe(turns.Order().Distinct());
+        turns.Select(turn => turn.Token - turn.Term).Distinct().ShouldHaveSingleItem();
     }
 
     private async Task<Leadership> CampaignAsync()

@@ -53,7 +53,7 @@ internal sealed class MemberSetup
     public static NodeId NewId() => new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) >> 1 | 1);
 
     /// <summary>The table of members comes from the directory or from the leader, and never from these options.</summary>
-    public NodeOptions ToNodeOptions(LogIdentity identity, MemberStreams streams, PeerHooks hooks) => new()
+    public NodeOptions ToNodeOptions(LogIdentity identity, PeerStreams streams, PeerHooks? hooks) => new()
     {
         DataDirectory = _options.DataDirectory,
         ClusterId = identity.ClusterId,
