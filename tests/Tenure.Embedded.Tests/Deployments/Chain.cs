@@ -151,7 +151,7 @@ internal sealed class Chain(Fleet fleet, int seed)
         fleet.Note($"cut off {string.Join(' ', side)}");
         await fleet.Network.PartitionAsync(side);
         // The longest ones outlast a lease on the store.
-        await Task.Delay(_random.Next(300, 5000));
+        await Task.Delay(_random.Next(300, 6000));
         await fleet.Network.PartitionAsync([]);
         fleet.Note("end the partition");
     }

@@ -37,7 +37,8 @@ internal static class Drill
             while (chain.Changes.Count < length)
             {
                 await chain.DeployAsync();
-                print($"seed {seed}, deployment {chain.Changes.Count}: {chain.Changes[^1]} has passed");
+                print($"seed {seed}, deployment {chain.Changes.Count}: {chain.Changes[^1]} has passed; so far {Tally(chain.Faults)}, "
+                    + $"{fleet.History.Leads.Length} leaderships, {fleet.History.Writes.Length} confirmed writes");
             }
         }
         catch (ShouldAssertException exception)

@@ -9,10 +9,17 @@ internal sealed partial class Fleet : IAsyncDisposable
 {
     public static readonly ImmutableArray<string> Machines = ["report-0", "report-1", "report-2", "report-3", "report-4"];
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>These settings halve the CPU time of a process that lives for seconds.</summary>
-    private static readonly string[] ShortLived = ["DOTNET_TieredPGO=0", "DOTNET_TC_CallCounting=0", "DOTNET_EnableWriteXorExecute=0"];
+    /// <summary>
+    /// A drill starts hundreds of processes that live for seconds, and share a few cores. These settings save CPU time, and keep a
+    /// busy machine from causing most of the elections.
+    /// </summary>
+    private static readonly string[] DrillSettings =
+    [
+        "DOTNET_TieredPGO=0", "DOTNET_TC_CallCounting=0", "DOTNET_EnableWriteXorExecute=0",
+        "Embedded__HeartbeatInterval=200ms", "Embedded__ElectionTimeout=1500ms",
+    ];
 
     private readonly bool _hasDefaultSettings;
     private readonly TempFolder _disks;
@@ -63,7 +70,7 @@ internal sealed partial class Fleet : IAsyncDisposable
         string[] variables =
         [
             $"Embedded__Name={name}", $"Embedded__DataDirectory={_disks[name]}", .. release.Variables,
-            .. _hasDefaultSettings ? ["DefaultSettings=true"] : ShortLived,
+            .. _hasDefaultSettings ? ["DefaultSettings=true"] : DrillSettings,
         ];
         _running.Add(name, (Network.Start(name, variables, ReplicaProgram.Verb), release));
     }

@@ -8,9 +8,12 @@ internal static class GrowthMeasurement
 {
     public const string Verb = "measure-growth";
 
+    private static readonly TimeSpan Target = TimeSpan.FromSeconds(0.5);
+
     public static async Task<int> RunAsync(int trials)
     {
-        Dictionary<EmbeddedElections, List<double>> gaps = Enum.GetValues<EmbeddedElections>().ToDictionary(kind => kind, _ => new List<double>());
+        Dictionary<EmbeddedElections, List<double>> gaps =
+            Enum.GetValues<EmbeddedElections>().ToDictionary(kind => kind, _ => new List<double>());
         for (int trial = 0; trial < trials; trial++)
         {
             foreach ((EmbeddedElections kind, List<double> times) in gaps) times.Add((await MeasureAsync(kind)).TotalMilliseconds);
@@ -44,8 +47,8 @@ internal static class GrowthMeasurement
             gap = fleet.History.LongestGap(began, ended);
         });
         // The log shows the cause of a time above the target.
-        if (gap > TimeSpan.FromSeconds(0.5))
-            await Console.Error.WriteLineAsync(string.Join('\n', [$"{elections}: {gap}", .. fleet.History.Leads.Select(lead => $"{lead}"), .. fleet.Log]));
+        string[] lines = [$"{elections}: {gap}", .. fleet.History.Leads.Select(lead => $"{lead}"), .. fleet.Log];
+        if (gap > Target) await Console.Error.WriteLineAsync(string.Join('\n', lines));
         return gap;
     }
 }

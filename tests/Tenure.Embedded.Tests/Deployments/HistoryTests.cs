@@ -17,8 +17,8 @@ public sealed class HistoryTests
     [Fact]
     public void A_leadership_ends_with_its_lease_its_work_or_its_process()
     {
-        History history = new(
-            [Of("holds 1 10 20|ends 1 35"), Of("holds 2 30 90|ends 2 40"), Of("holds 3 65 99") with { KilledAt = new(70) }, Of("holds 4 80 99")]);
+        Printed killed = Of("holds 3 65 99") with { KilledAt = new(70) };
+        History history = new([Of("holds 1 10 20|ends 1 35"), Of("holds 2 30 90|ends 2 40"), killed, Of("holds 4 80 99")]);
 
         history.Violations().ShouldBeEmpty();
         history.LongestGap(new(10), new(99)).ShouldBe(new TimeSpan(25));

@@ -19,8 +19,8 @@ internal static partial class ReplicaProgram
 
     public const string TimeFormat = "HH:mm:ss.fff ";
 
-    private static readonly TimeSpan LeaseSampleInterval = TimeSpan.FromMilliseconds(40);
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan LeaseSampleInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(400);
 
     /// <summary>The monotonic clock, which all processes of the machine share.</summary>
     public static TimeSpan Now => Stopwatch.GetElapsedTime(0);
@@ -52,7 +52,7 @@ internal static partial class ReplicaProgram
         if (configuration.GetValue<bool>("DefaultSettings")) return;
         // A drill starts hundreds of processes, and waits for the lease of each leader on the store that it kills.
         options.WarmUp = false;
-        options.LeaseDuration = TimeSpan.FromSeconds(3);
+        options.LeaseDuration = TimeSpan.FromSeconds(4);
     }
 
     private static async Task LeadAsync(Leadership leadership, CancellationToken lost)
