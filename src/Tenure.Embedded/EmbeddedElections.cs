@@ -4,7 +4,7 @@ namespace Tenure;
 public enum EmbeddedElections
 {
     /// <summary>
-    /// The cluster's leader is also the election's leader, and Raft's term is the fencing token. This has the fastest
+    /// The cluster's leader is also the election's leader, and Raft's term makes the fencing token rise. This has the fastest
     /// failover, but a cluster can hold only one election.
     /// </summary>
     ClusterLeader,

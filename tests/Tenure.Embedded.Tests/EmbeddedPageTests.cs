@@ -8,17 +8,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Embedded.Tests;
 
-/// <summary>Runs the example of docs/backends/embedded.md. Only the addresses and the directory differ.</summary>
+/// <summary>Runs the examples of docs/backends/embedded.md. Only the addresses and the directory differ.</summary>
 public sealed class EmbeddedPageTests
 {
     private static readonly ManualPage Page = new("docs/backends/embedded.md");
 
     [Fact]
-    public void The_example_is_the_code_of_this_test() => Page.ShouldHaveItsCodeInThisFile();
+    public void The_examples_are_the_code_of_this_test() => Page.ShouldHaveItsCodeInThisFile();
 
-    [Fact]
+    [Theory]
     [Trait("Category", "Liveness")]
-    public async Task One_of_three_replicas_works_and_each_has_a_health_check()
+    [InlineData(true, "Sending the digest")]
+    [InlineData(false, "Leading with token")]
+    public async Task One_of_three_replicas_works_and_each_has_a_health_check(bool hasJob, string work)
     {
         using TempFolder folder = new(inMemory: true);
         using PortLease a = PortLease.Take(), b = PortLease.Take(), c = PortLease.Take();
@@ -29,7 +31,7 @@ public sealed class EmbeddedPageTests
         await Task.WhenAll(hosts.Select(host => host.StartAsync()));
 
         await Eventually.IsTrueAsync(
-            "one works", () => log.Lines.Any(line => line.Text.StartsWith("Leading with token", StringComparison.Ordinal)));
+            "one works", () => log.Lines.Any(line => line.Text.StartsWith(work, StringComparison.Ordinal)));
         foreach (HealthCheckService health in hosts.Select(host => host.Services.GetRequiredService<HealthCheckService>()))
         {
             await Eventually.IsTrueAsync("it is healthy", async token =>
@@ -48,10 +50,31 @@ public sealed class EmbeddedPageTests
             (member["Name"], member["DataDirectory"]) = (name, folder[name]);
             foreach (IConfigurationSection peer in member.GetSection("Peers").GetChildren())
                 peer.Value = $"127.0.0.1:{ports[peer.Key].Number}";
+            member["Secret"] = new string('s', 32);
+            if (hasJob)
+            {
+                builder.Services.AddTenure("shop")
+                    .WithoutDatabase(election => election.UseEmbedded(builder.Configuration.GetSection("Embedded")))
+                    .AddJob<Digest>("digest", "@every 1s", (job, tick, _) => job.SendAsync(tick.Time));
+                return builder.Build();
+            }
+
+            member["Elections"] = $"{new EmbeddedOptions().Elections}";
             builder.Services.AddLeaderElection("work")
                 .UseEmbedded(builder.Configuration.GetSection("Embedded"))
                 .RunWhileLeader<Report>();
             return builder.Build();
+        }
+    }
+
+    [SuppressMessage("Performance", "CA1848", Justification = "The example logs as most applications do.")]
+    [SuppressMessage("Performance", "CA1873", Justification = "The example logs as most applications do.")]
+    internal sealed class Digest(ILogger<Digest> logger)
+    {
+        public Task SendAsync(DateTimeOffset time)
+        {
+            logger.LogInformation("Sending the digest of {Time}", time);
+            return Task.CompletedTask;
         }
     }
 

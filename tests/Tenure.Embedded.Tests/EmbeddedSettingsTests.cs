@@ -18,7 +18,8 @@ public sealed class EmbeddedSettingsTests : SettingsSuite<EmbeddedOptions>
             AutoElectionTimeout = true,
         };
 
-        new MemberSetup(options, stored: null).ToNodeOptions(default, PeerStreams.Plain, hooks: null).Tuning!.Min.ShouldBe(options.ElectionTimeout);
+        new MemberSetup(options, stored: null).ToNodeOptions(default, PeerStreams.Plain, hooks: null)
+            .Tuning!.Min.ShouldBe(options.ElectionTimeout);
     }
 
     protected override void Use(LeaderElectionBuilder election, IConfiguration section) => election.UseEmbedded(section);

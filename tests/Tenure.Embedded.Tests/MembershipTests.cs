@@ -148,7 +148,8 @@ public sealed class MembershipTests
 
         replicas.Release += options => options.RecoverFrom = key;
 
-        (await Should.ThrowAsync<LeaderElectionException>(replicas.StartAsync("c", "abc"))).Message.ShouldContain("a majority of the members");
+        (await Should.ThrowAsync<LeaderElectionException>(replicas.StartAsync("c", "abc")))
+            .Message.ShouldContain("a majority of the members");
     }
 
     [Fact]

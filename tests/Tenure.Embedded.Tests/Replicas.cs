@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -87,7 +88,8 @@ internal sealed class Replicas : IAsyncDisposable
         }
         catch (TimeoutException exception)
         {
-            throw new TimeoutException($"'{name}' says: {last.Description}\n{string.Join('\n', LogOf(name).Texts.TakeLast(20))}", exception);
+            throw new TimeoutException(
+                $"'{name}' says: {last.Description}\n{string.Join('\n', LogOf(name).Texts.TakeLast(20))}", exception);
         }
     }
 
@@ -102,7 +104,7 @@ internal sealed class Replicas : IAsyncDisposable
     {
         IVersionedObject record = Get<ILeaderElection>(name).OpenRecord("note");
         return await TryReadAsync(name, token) is not null
-            && await record.TryWriteAsync(System.Text.Encoding.UTF8.GetBytes(text), (await record.ReadAsync(token))?.Version, token) is not null;
+            && await record.TryWriteAsync(Encoding.UTF8.GetBytes(text), (await record.ReadAsync(token))?.Version, token) is not null;
     });
 
     public Task<string> ReadAsync(char name) => Eventually.HasAsync($"'{name}' reads", token => TryReadAsync(name, token));
@@ -121,7 +123,7 @@ internal sealed class Replicas : IAsyncDisposable
         try
         {
             VersionedContent? note = await Get<ILeaderElection>(name).OpenRecord("note").ReadAsync(cancellationToken);
-            return note is null ? "" : System.Text.Encoding.UTF8.GetString(note.Content.Span);
+            return note is null ? "" : Encoding.UTF8.GetString(note.Content.Span);
         }
         catch (LeaderElectionException exception) when (exception.IsTransient)
         {

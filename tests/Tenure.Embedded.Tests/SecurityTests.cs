@@ -135,7 +135,8 @@ public sealed class SecurityTests
         Action<EmbeddedOptions> Using(string name, (string Certificate, string Key) own)
         {
             File.WriteAllLines(files[name], [own.Certificate, own.Key]);
-            return With(options => (options.CertificateFile, options.KeyFile, options.TrustedCaFile) = (files[name], files[name], files["ca.pem"]));
+            return With(options =>
+                (options.CertificateFile, options.KeyFile, options.TrustedCaFile) = (files[name], files[name], files["ca.pem"]));
         }
     }
 

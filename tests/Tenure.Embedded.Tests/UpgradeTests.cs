@@ -45,7 +45,8 @@ public sealed class UpgradeTests
             await replicas.WriteAsync(name, $"written by {name}");
         }
 
-        await replicas.LeaderAsync(above: old.SelectMany(run => run.Output.Lines).Max(line => long.Parse(line, CultureInfo.InvariantCulture)));
+        await replicas.LeaderAsync(
+            above: old.SelectMany(run => run.Output.Lines).Max(line => long.Parse(line, CultureInfo.InvariantCulture)));
         await replicas.StopAsync("a");
         replicas.LoseDisk('a');
         await replicas.StartAsync("a", "abc");

@@ -32,7 +32,8 @@ internal sealed class ElectionPlace
         ("kubernetes", "--kubeconfig, --context and --namespace; by default the settings of kubectl, or a pod's service account. "
             + "--lease-name chooses the Lease"),
         ("embedded", "--peers, --name and --data-dir: the processes of `tenure run` are the cluster, and there is no other service. "
-            + "It works as long as a majority of them runs, and only its members can ask who leads"),
+            + "It begins when all of them run, and works as long as a majority does. Beyond loopback, they need the same "
+            + "TENURE_EMBEDDED_SECRET. Only its members can ask who leads"),
         ("azure-blobs", "--container, and --connection or AZURE_STORAGE_CONNECTION_STRING; --key-prefix"),
         ("s3", "--bucket and --key-prefix; for a store other than Amazon's --endpoints URL or AWS_ENDPOINT_URL. "
             + "The region and the credentials are those of the AWS SDK: AWS_REGION, AWS_ACCESS_KEY_ID, …"),

@@ -230,6 +230,6 @@ internal sealed class ClusterCandidates : IAsyncDisposable
             Leads: status.Role == Role.Leader ? status.Term : null,
             Published: CandidateRecords.Of(_self, root),
             Waiting: [.. CandidateRecords.In(root, _node).Select(entry => entry.Member).Where(member => member != _self)],
-            Connected: [.. _node.Connected.Where(member => member != _failedSuccessor && _node.Table.Configuration.IsLastingVoter(member))]);
+            Connected: [.. _node.Connected.Where(member => member != _failedSuccessor).Where(_node.Table.Configuration.IsLastingVoter)]);
     }
 }

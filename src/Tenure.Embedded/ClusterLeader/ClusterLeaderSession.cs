@@ -59,7 +59,8 @@ internal sealed class ClusterLeaderSession(
     public async Task LiftTokensAsync(long above, CancellationToken cancellationToken)
     {
         RunningNode running = await backend.RunningAsync(cancellationToken);
-        if (running.Candidates.TermOf(campaign) is { } term) await ProposeAsync(running, TermOffsets.ToLift(term, above), cancellationToken);
+        if (running.Candidates.TermOf(campaign) is { } term)
+            await ProposeAsync(running, TermOffsets.ToLift(term, above), cancellationToken);
     }
 
     public async Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using System.Text;
 using Tenure.Raft;
 using Tenure.Raft.ClusterLeader;
 using Tenure.Store;
@@ -36,5 +37,5 @@ internal static class KindSwitch
             .Where(key => !NameOf(election, key).Contains('/', StringComparison.Ordinal));
 
     private static string NameOf(string election, KeyValue key) =>
-        System.Text.Encoding.UTF8.GetString(key.Key.Span)[(election.Length + 1)..];
+        Encoding.UTF8.GetString(key.Key.Span)[(election.Length + 1)..];
 }

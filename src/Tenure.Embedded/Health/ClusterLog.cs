@@ -29,7 +29,8 @@ internal sealed class ClusterLog(string name, ElectionRuntime runtime, ILogger l
         foreach (string over in _findings.Keys.Except(findings.Select(finding => finding.Kind)).ToArray()) _findings.Remove(over);
         foreach (ElectionProblem finding in findings)
         {
-            if (_findings.TryAdd(finding.Kind, (now, null)) && finding.Kind == ElectionProblem.NotAMember) logger.MemberWaits(finding.Message);
+            if (_findings.TryAdd(finding.Kind, (now, null)) && finding.Kind == ElectionProblem.NotAMember)
+                logger.MemberWaits(finding.Message);
             (MonotonicTime since, string? logged) = _findings[finding.Kind];
             bool isDue = now >= since + GracePeriod && (finding.Message != logged || report.Problems.Contains(finding));
             if (!isDue || !_recent.IsNew(finding.Message)) continue;

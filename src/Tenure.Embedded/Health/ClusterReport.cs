@@ -15,7 +15,7 @@ internal sealed class ClusterReport
     public ClusterReport(Introduction own, Roster roster, AdmissionStep? step, EmbeddedOptions options, bool isExposed)
     {
         (_own, _contacts) = (own, [.. roster.Contacts]);
-        _all = [own, .. roster.Others.Where(other => other.Cluster == 0 || other.Cluster == own.Cluster)];
+        _all = [own, .. roster.PeersOf(own)];
         _voters = [.. own.Members.Where(member => member.IsVoter)];
         string subject = $"the embedded member '{own.Name}'";
         if (step is not null)
@@ -61,7 +61,7 @@ internal sealed class ClusterReport
     private static string Typed(string url) => url[(url.IndexOf("//", StringComparison.Ordinal) + 2)..];
 
     private static ElectionProblem[] Found(params (string Kind, string? Message)[] findings) =>
-        [.. findings.Where(finding => finding.Message is not null).Select(finding => new ElectionProblem(finding.Kind, OneLine.Of(finding.Message!)))];
+        [.. findings.Where(one => one.Message is not null).Select(one => new ElectionProblem(one.Kind, OneLine.Of(one.Message!)))];
 
     private Introduction? ReplicaOf(KnownMember member) => Array.Find(_all, replica => replica.Id == member.Id);
 
@@ -98,7 +98,7 @@ internal sealed class ClusterReport
         let reason = Array.Find(_contacts, contact => contact.Address == replica.Address) switch
         {
             { Peer: { } peer } when peer.Name != replica.Name => $"'{peer.Name}' responds there",
-            { Peer: { } peer } => _own.Cluster == 0 ? $"its Peers differ: {ListOf(peer)}" : "it has lost its log",
+            { Peer: { } peer } => _own.Cluster == 0 ? $"its Peers differ: {ListOf(peer)}" : "it runs, but is no member yet",
             var failed => failed?.Failure ?? "not tried yet",
         }
         select $"'{replica.Name}' at {Typed(replica.Address)} ({reason})"));
@@ -121,8 +121,8 @@ internal sealed class ClusterReport
             return $"'{listing.Name}' has other Peers ({ListOf(listing)}), and the voters change when all running members have the same";
         if (Array.Find(_all, other => other.Settings != _own.Settings) is { } unlike)
             return $"'{unlike.Name}' has {unlike.Settings}, but '{_own.Name}' has {_own.Settings}";
-        return _own.Peers.Where(peer => _own.Members.All(member => member.Name != peer.Key)).ToArray() is [_, ..] absent && _voters is not []
-            ? $"the cluster cannot follow Peers without {Locate(absent.Select(peer => (peer.Key, peer.Value)))}"
-            : null;
+        (string, string)[] absent =
+            [.. _own.Peers.Where(peer => _own.Members.All(member => member.Name != peer.Key)).Select(peer => (peer.Key, peer.Value))];
+        return absent is [] || _voters is [] ? null : $"the cluster cannot follow Peers without {Locate(absent)}";
     }
 }

@@ -15,7 +15,7 @@ internal sealed class MemberMonitor(EmbeddedNode node) : IWorkloadMonitor
     {
         string subject = $"the embedded member '{node.Options.Name}'";
         if (node.Started is { IsRemoved: true } && !node.Options.IsListed)
-            return new([new(ElectionProblem.NotAMember, $"{subject} has left its cluster, because Peers does not name it; stop this replica")]);
+            return new([new(ElectionProblem.NotAMember, $"{subject} was removed, because Peers does not name it; stop this replica")]);
         ClusterReport? report = node.Report;
         ElectionProblem[] overload =
             node.Started?.Observer.Overload is { } sign ? [new(ElectionProblem.MemberOverloaded, $"{subject} {Describe(sign)}")] : [];

@@ -55,8 +55,8 @@ internal sealed class MemberDirectory : IDisposable
         _disk, own.ClusterName, own.Id, [.. cluster.Members.Select(member => new Member(member.Id, member.Name, [member.Address], []))]);
 
     /// <summary>Makes this member the only one of a cluster that replaces its present one, and returns that cluster's id.</summary>
-    public ulong Recover(Introduction own, StoppedMember stored) =>
-        NewCluster.Force(_disk, stored, new Member(own.Id, own.Name, [own.Address], []), own.ClusterName, MemberSetup.NewId(), SkippedTerms);
+    public ulong Recover(Introduction own, StoppedMember stored) => NewCluster.Force(
+        _disk, stored, new Member(own.Id, own.Name, [own.Address], []), own.ClusterName, MemberSetup.NewId(), SkippedTerms);
 
     /// <summary>Empties the directory. The files are moved and not deleted, in case an operator has recovered the wrong member.</summary>
     public void PutAside()

@@ -38,7 +38,7 @@ internal sealed class MemberRun : IAsyncDisposable
         _stored = directory.Read();
         _setup = new MemberSetup(options, _stored);
         if (directory.IsAuthenticated && !options.HasCredentials && !options.AllowUnauthenticated)
-            throw new NodeStartException("the other members accept only authenticated connections; set the Secret or the certificate again");
+            throw new NodeStartException("its cluster accepts only authenticated members; set the Secret or the certificate again");
         bool allowsPlain = options.AllowUnauthenticated || (_stored is not null && !directory.IsAuthenticated);
         _streams = new MemberStreams(options, allowsPlain, logger);
         Meeting = new Meeting(() => _setup.Self with { Presence = presence() }, _streams, runtime, logger);
@@ -51,7 +51,7 @@ internal sealed class MemberRun : IAsyncDisposable
 
     public Meeting Meeting { get; }
 
-    /// <summary>Null until the first look at the other replicas.</summary>
+    /// <summary>Null until the other replicas were polled.</summary>
     public ClusterReport? Report { get; private set; }
 
     /// <summary>Returns the node as soon as this replica has a cluster.</summary>
@@ -70,7 +70,8 @@ internal sealed class MemberRun : IAsyncDisposable
             cluster = _stored is null ? await AwaitAdmissionAsync(waits, since, stop) : Recover(_stored);
         }
 
-        if (_directory.IsAuthenticated == _streams.AllowsPlain) MemberDirectory.SetAuthenticated(_options.DataDirectory, !_streams.AllowsPlain);
+        if (_directory.IsAuthenticated == _streams.AllowsPlain)
+            MemberDirectory.SetAuthenticated(_options.DataDirectory, !_streams.AllowsPlain);
         _stored = null;
         _directory.Dispose();
         ClusterNode node = ClusterNode.Start(_setup.ToNodeOptions(new LogIdentity(cluster, self.Id), _streams, _hooks), time, _logger);
@@ -86,8 +87,7 @@ internal sealed class MemberRun : IAsyncDisposable
             Meeting.Refresh();
             Introduction own = Meeting.Own;
             if (Meeting.Read(roster => Admission.MustStartOver(own, roster))) node.StopRemoved();
-            // Earlier versions derived an id from an address, so a member of another cluster can have a member's id.
-            else node.Report(own, [.. Meeting.Read(roster => roster.Others).Where(other => other.Cluster == 0 || other.Cluster == own.Cluster)]);
+            else node.Report(own, Meeting.Read(roster => roster.PeersOf(own)));
             RefusePlainIfAllCan(node, own);
             Publish(own, step: null);
             await node.Completion.WaitAsync(Meeting.Interval, _runtime.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

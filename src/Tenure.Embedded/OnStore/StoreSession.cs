@@ -1,3 +1,4 @@
+using Tenure.Node.Peers;
 using Tenure.Raft;
 using Tenure.Raft.Rosters;
 
@@ -24,8 +25,8 @@ internal sealed class StoreSession(IElectionSession session, string election, Em
                 return null;
             }
 
-            if (running.Node.Status.Term == confirmed)
-                await changed.WaitAsync(Roster.PollInterval, runtime.Time, cancellationToken).ConfigureAwait(Node.Peers.PeerSockets.SuppressThrowing);
+            if (running.Node.Status.Term != confirmed) continue;
+            await changed.WaitAsync(Roster.PollInterval, runtime.Time, cancellationToken).ConfigureAwait(PeerSockets.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }

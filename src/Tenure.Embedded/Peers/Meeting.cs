@@ -73,7 +73,8 @@ internal sealed class Meeting(Func<Introduction> describe, MemberStreams streams
             Introduction caller = await IntroductionCodec.ReadAsync(stream, idle.Token), own = Own;
             if (caller.ClusterName != own.ClusterName)
             {
-                if (_refusals.IsNew($"{(remote as IPEndPoint)?.Address}")) logger.OtherClusterCalled(remote, caller.Name, caller.ClusterName);
+                if (_refusals.IsNew($"{(remote as IPEndPoint)?.Address}"))
+                    logger.OtherClusterCalled(remote, caller.Name, caller.ClusterName);
                 own = new(own.ClusterName, own.Name, own.Address, own.Id, new Dictionary<string, string> { [own.Name] = own.Address });
             }
             else if (caller.Id != own.Id || caller.Cluster != own.Cluster)

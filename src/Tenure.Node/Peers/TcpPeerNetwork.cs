@@ -144,7 +144,8 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
 
     /// <summary>Opens the port of an embedded replica that has no node yet. It serves only introductions.</summary>
     /// <exception cref="NodeStartException">The replica cannot listen on the address.</exception>
-    public static TcpPeerNetwork StartWithoutNode(IPEndPoint endpoint, PeerStreams streams, PeerHooks hooks, TimeProvider time, ILogger logger)
+    public static TcpPeerNetwork StartWithoutNode(
+        IPEndPoint endpoint, PeerStreams streams, PeerHooks hooks, TimeProvider time, ILogger logger)
     {
         PeerContext context = new(0, NodeId.None, "", streams, PeerVersions.Known, TimeSpan.Zero, streams.Sockets.TimersOf(time), logger);
         return new TcpPeerNetwork(context with { Hooks = hooks }, [Listen(endpoint)], () => MemberTable.OfFirst([]), sink: null);

@@ -18,7 +18,8 @@ internal sealed class RecentWords(TimeProvider time)
         lock (_gate)
         {
             if (_loggedAt.TryGetValue(text, out long then) && time.GetElapsedTime(then) < Silence) return false;
-            foreach (string old in _loggedAt.Keys.Where(key => time.GetElapsedTime(_loggedAt[key]) >= Silence).ToArray()) _loggedAt.Remove(old);
+            foreach (string old in _loggedAt.Keys.Where(key => time.GetElapsedTime(_loggedAt[key]) >= Silence).ToArray())
+                _loggedAt.Remove(old);
             if (_loggedAt.Count == Max) return false;
             _loggedAt[text] = time.GetTimestamp();
             return true;

@@ -20,7 +20,7 @@ internal sealed class SharedSecret
 
     public SharedSecret(string secret)
     {
-        byte[] scalar = HKDF.DeriveKey(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(secret), 32, info: "tenure member key 1"u8.ToArray());
+        byte[] scalar = HKDF.DeriveKey(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(secret), 32, info: [.. "tenure member key 1"u8]);
         using var pair = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = scalar });
         using X509Certificate2 certificate = new CertificateRequest("CN=tenure member", pair, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(1000));

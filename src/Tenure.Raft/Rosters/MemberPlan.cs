@@ -45,7 +45,8 @@ internal sealed class MemberPlan
 
         foreach (Introduction newcomer in _replicas.Where(IsNewcomer))
         {
-            Seat? former = Array.Find(_seats, seat => seat.Name == "" ? seat.Member.Address == newcomer.Address : seat.Name == newcomer.Name);
+            Seat? former =
+                Array.Find(_seats, seat => seat.Name == "" ? seat.Member.Address == newcomer.Address : seat.Name == newcomer.Name);
             if (former is null && _seats.Length < MaxMembers) return new AddLearner(newcomer.Id, toContext(newcomer.Address));
             if (former is { IsGone: true }) return new RemoveMember(former.Member.Id);
         }

@@ -26,6 +26,9 @@ internal sealed class Roster
     /// <summary>The replicas that have recently called this one.</summary>
     public IEnumerable<Introduction> Callers => _callers.Values.Select(call => call.Caller);
 
+    /// <summary>Leaves out other clusters. Earlier versions derived an id from an address, so two clusters can share an id.</summary>
+    public Introduction[] PeersOf(Introduction own) => [.. Others.Where(other => other.Cluster == 0 || other.Cluster == own.Cluster)];
+
     /// <summary>Returns the addresses to poll, and forgets all others.</summary>
     public string[] Addresses(Introduction own, MonotonicTime now)
     {
