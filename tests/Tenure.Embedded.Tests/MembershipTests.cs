@@ -205,6 +205,29 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Category", "All")]
+    public async Task A_hasty_deployment_that_loses_each_disk_keeps_the_data()
+    {
+        await using Replicas replicas = new();
+        await replicas.StartAsync("abc", "abc");
+        await replicas.WriteAsync('a', "kept");
+        await replicas.SeesAsync('c', voters: "abc");
+        // The cluster can remove a former member only after this much silence, which is longer than the usual wait at a stop.
+        replicas.Release += options => options.ElectionTimeout = TimeSpan.FromSeconds(4);
+        await replicas.RollAsync("abc", "abc");
+
+        foreach (char name in "abc")
+        {
+            await replicas.StopAsync($"{name}");
+            replicas.LoseDisk(name);
+            await replicas.StartAsync($"{name}", "abc");
+        }
+
+        await replicas.SeesAsync('c', voters: "abc");
+        (await replicas.ReadAsync('c')).ShouldBe("kept");
+    }
+
+    [Fact]
     public async Task Members_stay_while_another_replica_drains()
     {
         await using Replicas replicas = new();

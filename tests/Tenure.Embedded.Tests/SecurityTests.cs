@@ -122,22 +122,33 @@ public sealed class SecurityTests
         using TempFolder files = new();
         using TestAuthority authority = new("company");
         await File.WriteAllTextAsync(files["ca.pem"], authority.Pem);
-        await using Replicas replicas = new() { Release = Using("a", authority.Issue("a")) };
+        await using Replicas replicas = new() { Release = Using(files, "a", authority.Issue("a")) };
         await replicas.StartAsync("a", "a");
         await replicas.LeaderAsync();
 
-        replicas.Release = Using("b", authority.IssueForClient("billing"));
+        replicas.Release = Using(files, "b", authority.IssueForClient("billing"));
         await replicas.StartAsync("b", "ab");
 
         await replicas.LogOf('a').WaitForAsync("CallerRefused", "is not valid for any host in Peers");
         await replicas.SeesAsync('a', voters: "a");
+    }
 
-        Action<EmbeddedOptions> Using(string name, (string Certificate, string Key) own)
-        {
-            File.WriteAllLines(files[name], [own.Certificate, own.Key]);
-            return With(options =>
-                (options.CertificateFile, options.KeyFile, options.TrustedCaFile) = (files[name], files[name], files["ca.pem"]));
-        }
+    [Fact]
+    public async Task Members_whose_certificates_are_refused_use_their_secret()
+    {
+        using TempFolder files = new();
+        using TestAuthority authority = new("company"), other = new("other");
+        (string Certificate, string Key) trusted = authority.Issue("member");
+        await File.WriteAllTextAsync(files["ca.pem"], authority.Pem);
+        await using Replicas replicas = new() { Release = Using(files, "a", trusted) + (options => options.Secret = First) };
+        await replicas.StartAsync("a", "a");
+        await replicas.LeaderAsync();
+
+        // This member trusts the first one, so its own handshakes succeed.
+        replicas.Release = Using(files, "b", other.Issue("member")) + (options => options.Secret = First);
+        await replicas.StartAsync("b", "ab");
+
+        await replicas.SeesAsync('b', voters: "a", learners: "b");
     }
 
     [SkippableFact]
@@ -169,6 +180,13 @@ public sealed class SecurityTests
 
     private static Action<EmbeddedOptions> With(Action<EmbeddedOptions> credentials) =>
         (options => options.Elections = EmbeddedElections.OnStore) + credentials;
+
+    private static Action<EmbeddedOptions> Using(TempFolder files, string name, (string Certificate, string Key) own)
+    {
+        File.WriteAllLines(files[name], [own.Certificate, own.Key]);
+        return With(options =>
+            (options.CertificateFile, options.KeyFile, options.TrustedCaFile) = (files[name], files[name], files["ca.pem"]));
+    }
 
     /// <summary>Returns how many bytes the member sends before it closes the connection.</summary>
     private static async Task<int> SendAsync(int port, byte[] bytes)

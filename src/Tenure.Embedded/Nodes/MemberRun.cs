@@ -98,6 +98,7 @@ internal sealed class MemberRun : IAsyncDisposable
     {
         await Meeting.DisposeAsync();
         _expiry.Dispose();
+        _streams.Dispose();
         _directory.Dispose();
     }
 

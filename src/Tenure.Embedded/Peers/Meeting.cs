@@ -80,6 +80,7 @@ internal sealed class Meeting(Func<Introduction> describe, MemberStreams streams
             else if (caller.Id != own.Id || caller.Cluster != own.Cluster)
             {
                 lock (_gate) _roster.Called(caller, Now);
+                if (remote is IPEndPoint from) streams.Sockets.Resolver.Suggest(PeerAddress.HostOf(new Uri(caller.Address)), from.Address);
                 if (Node is { } node) own = own.InResponseTo(caller, node.Table);
             }
 
@@ -141,7 +142,7 @@ internal sealed class Meeting(Func<Introduction> describe, MemberStreams streams
     private async Task<Stream> ConnectAsync(Uri url, uint attempt)
     {
         string host = PeerAddress.HostOf(url);
-        (Socket socket, _) = await new HostConnector(streams.Sockets, RequestTimeout, runtime.Time)
+        (Socket socket, IPEndPoint remote) = await new HostConnector(streams.Sockets, RequestTimeout, runtime.Time)
             .ConnectAsync(host, url.Port, attempt, _stop.Token);
         using TimeoutScope timeout = runtime.StartTimeout(RequestTimeout, _stop.Token);
         Stream? stream = null;
@@ -157,6 +158,8 @@ internal sealed class Meeting(Func<Introduction> describe, MemberStreams streams
         }
         catch
         {
+            // A server judges a caller's certificate after the caller's handshake has ended.
+            if (stream is SslStream) streams.TryNextWay(remote);
             stream?.Dispose();
             socket.Dispose();
             throw;

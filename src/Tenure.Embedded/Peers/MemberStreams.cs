@@ -14,7 +14,7 @@ namespace Tenure.Embedded;
 /// The connections of an embedded member. While a deployment introduces or replaces credentials, a member has several
 /// ways to connect. It accepts each of them, and tries them in turn for each peer.
 /// </summary>
-internal sealed class MemberStreams : PeerStreams
+internal sealed class MemberStreams : PeerStreams, IDisposable
 {
     private const byte TlsHandshake = 22;
 
@@ -71,6 +71,13 @@ internal sealed class MemberStreams : PeerStreams
         }
     }
 
+    public void TryNextWay(EndPoint peer) => _nextWay.AddOrUpdate(peer, 1, (_, way) => (way + 1) % (_ways.Length + 1));
+
+    public void Dispose()
+    {
+        foreach (SharedSecret secret in _secrets) secret.Dispose();
+    }
+
     public override async Task<Stream> AcceptAsync(Socket socket, CancellationToken cancellationToken)
     {
         if (!BeginsWithTls(socket, cancellationToken)) return OpenPlain(socket);
@@ -104,7 +111,7 @@ internal sealed class MemberStreams : PeerStreams
         }
         finally
         {
-            _nextWay[peer] = isKept ? way : way + 1;
+            if (!isKept) _nextWay[peer] = way + 1;
         }
     }
 

@@ -34,9 +34,21 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp)
         await lookup.WaitAsync(host.Addresses.Length > 0 ? RefreshTimeout : FirstTimeout, time, cancellationToken)
             .ConfigureAwait(PeerSockets.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        return host.Addresses is [_, ..] addresses
+        return host.Addresses.Union(host.Suggested).ToArray() is [_, ..] addresses
             ? addresses
             : throw new ConnectException(lookup.IsCompleted ? host.Error : "the name lookup timed out");
+    }
+
+    /// <summary>
+    /// The member with this name has called from this address. A name server can keep a pod's former address, or its absence,
+    /// for half a minute. The handshake shows if somebody else is there. Loopback is a proxy on this machine.
+    /// </summary>
+    public void Suggest(string name, IPAddress address)
+    {
+        lock (_gate)
+        {
+            if (!IPAddress.IsLoopback(address) && _hosts.TryGetValue(name, out Host? host)) host.Suggested = [address];
+        }
     }
 
     private (Host Host, Task Lookup) Begin(string name)
@@ -83,6 +95,8 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp)
         public List<Task> Lookups { get; } = [];
 
         public IPAddress[] Addresses { get; set; } = [];
+
+        public IPAddress[] Suggested { get; set; } = [];
 
         public string Error { get; set; } = Unknown;
     }

@@ -11,10 +11,11 @@ namespace Tenure.Node.Tls;
 /// TLS between members that share a secret. Each derives the same key pair from it (RFC 5869), and accepts only a
 /// certificate with that public key. The secret is never sent, and neither names nor dates matter.
 /// </summary>
-internal sealed class SharedSecret
+internal sealed class SharedSecret : IDisposable
 {
     public const string HostSuffix = ".secret.invalid";
 
+    private readonly OwnCertificate _certificate;
     private readonly SslStreamCertificateContext _own;
     private readonly byte[] _publicKey;
 
@@ -24,7 +25,8 @@ internal sealed class SharedSecret
         using var pair = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = scalar });
         using X509Certificate2 certificate = new CertificateRequest("CN=tenure member", pair, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(1000));
-        _own = OwnCertificate.Read(certificate.ExportCertificatePem(), pair.ExportPkcs8PrivateKeyPem()).Context;
+        _certificate = OwnCertificate.Read(certificate.ExportCertificatePem(), pair.ExportPkcs8PrivateKeyPem());
+        _own = _certificate.Context;
         _publicKey = certificate.GetPublicKey();
         Host = Convert.ToHexStringLower(SHA256.HashData(_publicKey), 0, 8) + HostSuffix;
     }
@@ -49,6 +51,9 @@ internal sealed class SharedSecret
         CertificateChainPolicy = CertificateChains.Policy([]),
         RemoteCertificateValidationCallback = Accept,
     };
+
+    /// <summary>Windows keeps the key in the user's profile until then.</summary>
+    public void Dispose() => _certificate.Dispose();
 
     private bool Accept(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors) =>
         shown?.GetPublicKey().SequenceEqual(_publicKey) is true ? true : throw new AuthenticationException("it does not know the Secret");
