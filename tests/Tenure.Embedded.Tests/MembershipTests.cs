@@ -148,7 +148,8 @@ public sealed class MembershipTests
 
         replicas.Release += options => options.RecoverFrom = key;
 
-        (await Should.ThrowAsync<LeaderElectionException>(replicas.StartAsync("c", "abc"))).Message.ShouldContain("a majority of the members");
+        (await Should.ThrowAsync<LeaderElectionException>(replicas.StartAsync("c", "abc")))
+            .Message.ShouldContain("a majority of the members");
     }
 
     [Fact]
@@ -201,6 +202,29 @@ public sealed class MembershipTests
         await replicas.SaysAsync('a', "Peers has 2 members: 3 can lose one of them");
         await replicas.SeesAsync('a', voters: "ab");
         (await replicas.HealthAsync('a')).Data["spareVoters"].ShouldBe(0);
+    }
+
+    [Fact]
+    [Trait("Category", "All")]
+    public async Task A_hasty_deployment_that_loses_each_disk_keeps_the_data()
+    {
+        await using Replicas replicas = new();
+        await replicas.StartAsync("abc", "abc");
+        await replicas.WriteAsync('a', "kept");
+        await replicas.SeesAsync('c', voters: "abc");
+        // The cluster can remove a former member only after this much silence, which is longer than the usual wait at a stop.
+        replicas.Release += options => options.ElectionTimeout = TimeSpan.FromSeconds(4);
+        await replicas.RollAsync("abc", "abc");
+
+        foreach (char name in "abc")
+        {
+            await replicas.StopAsync($"{name}");
+            replicas.LoseDisk(name);
+            await replicas.StartAsync($"{name}", "abc");
+        }
+
+        await replicas.SeesAsync('c', voters: "abc");
+        (await replicas.ReadAsync('c')).ShouldBe("kept");
     }
 
     [Fact]
