@@ -18,8 +18,11 @@ internal sealed class Network : IAsyncDisposable
         Publish([]);
     }
 
-    public static async Task<bool> IsAvailableAsync() => OperatingSystem.IsLinux() && (await Command.RunAsync(
-        "unshare", ["-rnm", "sh", "-c", Script("ip link add b type bridge; ip link add type veth; nft add table bridge t")])).ExitCode == 0;
+    public static async Task<bool> IsAvailableAsync()
+    {
+        string probe = Script("ip link add lan type bridge; ip link add type veth; nft add table bridge lan");
+        return OperatingSystem.IsLinux() && (await Command.RunAsync("unshare", ["-rnm", "sh", "-c", probe])).ExitCode == 0;
+    }
 
     public static async Task<Network> StartAsync(IEnumerable<string> machines)
     {
