@@ -56,7 +56,12 @@ internal sealed class Chain(Fleet fleet, int seed)
         Changes.Add(change);
     });
 
-    private double Familiarity(Change change) => Changes.Count(made => made == change) + (3 * _random.NextDouble());
+    /// <summary>Changes of the size come more often, because only they change who votes.</summary>
+    private double Familiarity(Change change)
+    {
+        bool resizes = change is Change.GrowToThree or Change.GrowToFive or Change.ShrinkToThree or Change.ShrinkToOne;
+        return (Changes.Count(made => made == change) + (3 * _random.NextDouble())) / (resizes ? 3 : 1);
+    }
 
     private T Pick<T>(IReadOnlyList<T> choices) => choices[_random.Next(choices.Count)];
 
