@@ -49,6 +49,10 @@ public sealed partial class LibraryDiagnosticsReferenceTests
             (string)ValueOf("ElectionProblem.GuardMissing"),
             (string)ValueOf("ElectionProblem.ForwardingFailing"),
             (string)ValueOf("ElectionProblem.MemberOverloaded"),
+            (string)ValueOf("ElectionProblem.NotAMember"),
+            (string)ValueOf("ElectionProblem.NoMajority"),
+            (string)ValueOf("ElectionProblem.OtherCluster"),
+            (string)ValueOf("ElectionProblem.Unauthenticated"),
         ];
         // A monitor's kinds are constants, so it needs no election.
         IEnumerable<string> ofWorkloads =

@@ -57,6 +57,24 @@ public sealed class PeerAddressTests
     }
 
     [Fact]
+    public async Task A_callers_address_is_tried_while_the_name_server_has_a_former_one_or_none()
+    {
+        IPAddress former = IPAddress.Parse("192.0.2.1"), caller = IPAddress.Parse("192.0.2.2");
+        var resolver = new HostResolver(name => name == "moved" ? [former] : throw new SocketException((int)SocketError.HostNotFound));
+        await ResolveAsync("moved");
+        await Should.ThrowAsync<ConnectException>(ResolveAsync("new"));
+
+        resolver.Suggest("moved", caller);
+        resolver.Suggest("new", caller);
+        resolver.Suggest("new", IPAddress.Loopback);
+
+        (await ResolveAsync("moved")).ShouldBe([former, caller]);
+        (await ResolveAsync("new")).ShouldBe([caller]);
+
+        Task<IPAddress[]> ResolveAsync(string name) => resolver.ResolveAsync(name, TimeProvider.System, CancellationToken.None);
+    }
+
+    [Fact]
     public async Task Each_URL_and_each_address_gets_its_turn_even_behind_one_that_accepts_and_hangs()
     {
         using var port = PortLease.Take();

@@ -55,10 +55,10 @@ internal abstract partial class Setting
         IList<string> value, [CallerArgumentExpression(nameof(value))] string key = "") =>
         new(key, value, "a list of strings, or one comma-separated string", section => TryReadList(section, value));
 
-    /// <summary>Texts that each have a name.</summary>
+    /// <summary>Texts that each have a name. A variable cannot remove a file's entry, so one text can replace them all.</summary>
     public static Setting<IDictionary<string, string>> Map(
         IDictionary<string, string> value, [CallerArgumentExpression(nameof(value))] string key = "") =>
-        new(key, value, "an object whose values are strings", section => TryReadMap(section, value));
+        new(key, value, "an object whose values are strings, or one string such as a=x,b=y", section => TryReadMap(section, value));
 
     private static Func<IConfigurationSection, bool> Reader<T>(Action<T> set, Parser<T> parse) => section =>
     {
@@ -102,9 +102,13 @@ internal abstract partial class Setting
 
     private static bool TryReadMap(IConfigurationSection section, IDictionary<string, string> map)
     {
-        IConfigurationSection[] entries = [.. section.GetChildren()];
-        if (!string.IsNullOrEmpty(section.Value) || entries.Any(entry => entry.Value is null)) return false;
-        foreach (IConfigurationSection entry in entries) map[entry.Key] = entry.Value!;
+        string?[][] entries = string.IsNullOrEmpty(section.Value)
+            ? [.. section.GetChildren().Select(entry => new[] { entry.Key, entry.Value })]
+            : [.. section.Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .Select(entry => entry.Split('=', StringSplitOptions.TrimEntries))];
+        if (entries.Any(entry => entry is not [_, not null]) || entries.DistinctBy(entry => entry[0]).Count() < entries.Length)
+            return false;
+        foreach (string?[] entry in entries) map[entry[0]!] = entry[1]!;
         return true;
     }
 }
