@@ -55,10 +55,14 @@ internal sealed class MemberPlan
         return Promotion() ?? Demotion() ?? (ConfigurationChange?)Removal();
     }
 
+    /// <summary>
+    /// A list must connect the replica with the cluster. A member's list counts too, because the only member that the replica
+    /// lists may have been its former self.
+    /// </summary>
     private bool IsNewcomer(Introduction replica) =>
         replica is { Cluster: 0, Presence: Presence.Running } && replica.Peers.ContainsKey(replica.Name)
         && _seats.All(seat => seat.Member.Id != replica.Id)
-        && _seats.Any(seat => replica.Peers.ContainsKey(seat.Name));
+        && (_seats.Any(seat => seat.IsListedBy(replica)) || _staying.Any(member => member.Peers.ContainsKey(replica.Name)));
 
     /// <summary>
     /// A learner gets a vote when all lists name it. So a member that has lost its disk also returns during a deployment. An
