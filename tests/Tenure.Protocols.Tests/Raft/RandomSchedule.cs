@@ -156,11 +156,12 @@ internal sealed class RandomSchedule
         if (!member.Runs) return;
 
         NodeId other = Pick().Id;
-        ConfigurationChange change = Draw(4) switch
+        ConfigurationChange change = Draw(5) switch
         {
             0 => new AddLearner(other, default),
             1 => new AddVoter(other, default),
             2 => new PromoteLearner(other),
+            3 => new DemoteVoter(other),
             _ => new RemoveMember(other),
         };
         _cluster.Call(member, (node, now, effects) => node.TryChange(change, now, effects));

@@ -182,8 +182,8 @@ internal sealed class TraceRunner
     }
 
     /// <summary>
-    /// <c>change n1 add-learner n4</c>: asks n1; <c>add-voter</c>, <c>promote</c>, <c>remove</c>, and <c>update n4
-    /// TEXT</c>.
+    /// <c>change n1 add-learner n4</c>: asks n1; <c>add-voter</c>, <c>promote</c>, <c>demote</c>, <c>remove</c>, and
+    /// <c>update n4 TEXT</c>.
     /// </summary>
     private void Change(TraceCommand command)
     {

@@ -48,6 +48,7 @@ internal static class TraceSetup
             "add-learner" => new AddLearner(member, default),
             "add-voter" => new AddVoter(member, default),
             "promote" => new PromoteLearner(member),
+            "demote" => new DemoteVoter(member),
             "remove" => new RemoveMember(member),
             "update" => new UpdateMember(member, Encoding.ASCII.GetBytes(command.Word(3))),
             string word => throw new TraceException($"'{word}' is no change of the membership."),
