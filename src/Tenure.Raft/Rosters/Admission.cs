@@ -6,8 +6,11 @@ namespace Tenure.Raft.Rosters;
 /// </summary>
 internal static class Admission
 {
-    /// <summary>A replica that lists only itself waits this long, so that the members of its former cluster can call it.</summary>
-    public static readonly TimeSpan ListeningTime = 4 * Roster.PollInterval;
+    /// <summary>
+    /// A founder waits this long, so that members which its list lacks can call it. Their last call may have been lost, so this
+    /// exceeds a call's timeout of two seconds and the interval after it.
+    /// </summary>
+    public static readonly TimeSpan ListeningTime = 10 * Roster.PollInterval;
 
     /// <summary>Returns what a replica without a log does next.</summary>
     /// <param name="listensSince">When it has opened its port.</param>
@@ -19,13 +22,11 @@ internal static class Admission
 
         string[] missing = [.. Missing(own, roster, other => other.HasListOf(own))];
         if (missing.Length > 0) return new AwaitPeers(missing);
-        if (own.Peers.Keys.Min(StringComparer.Ordinal) != own.Name) return new AwaitPeers([]);
+        if (own.Peers.Keys.Min(StringComparer.Ordinal) != own.Name || now < listensSince + ListeningTime) return new AwaitPeers([]);
 
         // Responses arrive at different times. These bounds show that there was a moment at which all were empty.
         Contact[] listed = [.. roster.Contacts.Where(contact => own.Peers.Values.Contains(contact.Address))];
-        bool isCertain = listed.Length == 0
-            ? now >= listensSince + ListeningTime
-            : listed.Max(contact => contact.Since) <= listed.Min(contact => contact.RequestedAt);
+        bool isCertain = listed.Length == 0 || listed.Max(contact => contact.Since) <= listed.Min(contact => contact.RequestedAt);
         return isCertain
             ? new Found([.. listed.Select(contact => contact.Peer!).Append(own).Select(ToVoter)])
             : new AwaitPeers([]);
