@@ -7,7 +7,7 @@ namespace Tenure.Simulator.Tests;
 /// <summary>An embedded cluster follows the lists of its replicas, through deployments and faults.</summary>
 public sealed class DeploymentTests(ITestOutputHelper output)
 {
-    private const int FirstSeeds = 150;
+    private const int FirstSeeds = 250;
     private const int BlockSize = 500;
 
     private static readonly string[] Situations =
@@ -16,7 +16,8 @@ public sealed class DeploymentTests(ITestOutputHelper output)
         "addition", "promotion", "demotion", "demotion of the leader", "move", "removal of a voter", "removal of a learner",
         "start over when removed", "start over without data", "start over after a handshake",
         "growth", "shrinking", "swap", "swap of a majority", "swap of a dead machine", "one address changes", "all addresses change",
-        "rollback", "third list", "stop of all", "empty member beside a stale one", "wait for a learner to be forgotten",
+        "rollback", "third list", "deployment without volumes", "stop of all",
+        "empty member beside a stale one", "wait for a learner to be forgotten",
         "kill", "power loss", "lost disk", "pause", "isolation", "partition", "cut in one direction", "confirmed write",
     ];
 

@@ -8,9 +8,6 @@ namespace Tenure.Simulator.Deployments;
 /// <summary>Follows all clusters of a deployment: which one commits, who leads, and who may vote.</summary>
 internal sealed class ClusterChecker(Site site)
 {
-    /// <summary>A member whose call was lost makes the next one within this time.</summary>
-    private static readonly TimeSpan CallTime = Replica.PollTimeout + TimeSpan.FromSeconds(1);
-
     private readonly Dictionary<ulong, History> _clusters = [];
     private readonly Dictionary<NodeId, string> _names = [];
     private History? _current;
@@ -123,19 +120,19 @@ internal sealed class ClusterChecker(Site site)
 
     /// <summary>
     /// One situation is undecidable: all replicas of a list are empty, while their founder is cut off from the members outside
-    /// that list, as is a replica that lists only itself. It looks exactly like a first start. It is excluded by destroying the
-    /// other disks, which makes it a loss of all disks.
+    /// that list. An example is a replica that lists only itself. Those members are down, cannot reach it, or do not know its
+    /// address, so it sees exactly a first start. This is excluded by destroying their disks, which makes it a loss of all disks.
     /// </summary>
     private bool IsUndecidable(Replica founder, Machine[] rivals)
     {
         Machine[] outside = [.. rivals.Where(rival => !founder.List.ContainsKey(rival.Name))];
         bool wasListEmpty = rivals.Except(outside).All(listed => listed.HasLogSince >= founder.StartedAt);
-        return outside.Length > 0 && wasListEmpty && !outside.Any(Calls);
+        TimeSpan listened = site.Now - founder.StartedAt;
+        return outside.Length > 0 && wasListEmpty && !outside.Any(CouldCall);
 
-        bool Calls(Machine machine) =>
-            machine.Replica is { } caller && caller.HasRunFor(CallTime) && site.Now >= machine.HasLogSince + CallTime
-            && site.AreLinked(machine, founder.Machine, CallTime)
-            && site.Now >= founder.Machine.WasSilentUntil + CallTime && caller.List.Values.Contains(founder.Address);
+        bool CouldCall(Machine machine) =>
+            machine.Replica is { } caller && machine.HasLogSince <= founder.StartedAt && site.HaveContact(caller, founder, listened)
+            && caller.HasPolled(founder.Address, listened);
     }
 
     /// <param name="number">Later clusters have higher ones.</param>

@@ -125,12 +125,15 @@ internal sealed class DeploymentSimulation
     private void Roll(int maxSteps)
     {
         double maxDelay = _site.Random.Pick([0.2, 1.5, 4]);
+        bool losesDisks = _site.Random.Chance(200);
+        if (losesDisks) _site.Count("deployment without volumes", "");
         foreach (Machine machine in _site.Shuffled(Deployed.Union(Listed).Where(machine => machine.List != _list)).Take(maxSteps))
         {
             Replica? former = machine.Replica;
             machine.List = _list;
             former?.Stop(_site.Seconds(0, 0.3));
             _site.RunUntil(() => former is null || machine.Replica != former, 2 * Replica.ShutdownTimeout);
+            if (losesDisks && machine.Replica is null && !_site.Clusters.IsMajorityLost(without: machine)) machine.LoseDisk();
             _site.Run(_site.Seconds(0, 0.3));
             machine.Start();
             _site.Run(_site.Seconds(0, maxDelay));

@@ -28,19 +28,14 @@ internal sealed class Machine(Site site, int number)
     /// <summary>Whether it has no power, so that calls time out instead of being refused.</summary>
     public bool IsOff { get; private set; }
 
-    /// <summary>When calls to it last got no response, because it was paused or without power, or had another address.</summary>
-    public TimeSpan WasSilentUntil { get; set; }
-
     public TimeSpan StoppedAt { get; private set; }
 
     /// <summary>A replica whose list lacks its name keeps its address. Without a log it has none, and does not start.</summary>
     public void Start()
     {
-        if (IsOff) WasSilentUntil = site.Now;
         IsOff = false;
         if (Replica is not null || List is null) return;
         if ((List.GetValueOrDefault(Name) ?? (Identity is null ? null : Address)) is not { } address) return;
-        if (address != Address) WasSilentUntil = site.Now;
         Address = address;
         Launch(List, address);
     }
@@ -93,7 +88,6 @@ internal sealed class Machine(Site site, int number)
     private void End()
     {
         if (Replica is null) return;
-        if (Replica.IsPaused) WasSilentUntil = site.Now;
         Replica.End();
         Replica = null;
         StoppedAt = site.Now;

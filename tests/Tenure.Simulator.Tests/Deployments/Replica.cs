@@ -23,7 +23,7 @@ internal sealed class Replica
 
     private readonly Site _site;
     private readonly Roster _roster = new();
-    private readonly HashSet<string> _polled = [];
+    private readonly Dictionary<string, TimeSpan> _polledSince = [];
     private readonly Dictionary<NodeId, string> _seenAt = [];
     private readonly Queue<Action> _deferred = new();
     private readonly MonotonicTime _listensSince;
@@ -82,13 +82,15 @@ internal sealed class Replica
 
     public bool IsPausedFor(TimeSpan duration) => IsPaused && _site.Now >= _changedAt + duration;
 
+    public bool HasPolled(string address, TimeSpan duration) =>
+        _polledSince.TryGetValue(address, out TimeSpan since) && _site.Now >= since + duration;
+
     public void Pause() => (IsPaused, _changedAt) = (true, _site.Now);
 
     public void Resume()
     {
         if (_isOver) return;
         (IsPaused, _changedAt) = (false, _site.Now);
-        Machine.WasSilentUntil = _site.Now;
         while (_deferred.TryDequeue(out Action? action)) Run(action);
     }
 
@@ -134,7 +136,7 @@ internal sealed class Replica
         Introduction own = Own;
         _addresses = _roster.Addresses(own, _site.Clock);
         foreach (string address in _addresses)
-            if (_polled.Add(address)) Poll(address);
+            if (_polledSince.TryAdd(address, _site.Now)) Poll(address);
 
         if (Member is null) Decide();
         else if (Admission.MustStartOver(own, _roster)) StartOver(own.HasData() ? "start over when removed" : "start over without data");
@@ -145,7 +147,7 @@ internal sealed class Replica
     {
         if (!_addresses.Contains(address))
         {
-            _polled.Remove(address);
+            _polledSince.Remove(address);
             return;
         }
 
@@ -204,6 +206,8 @@ internal sealed class Replica
     {
         Member = new MemberLoop(_site, this, identity);
         After(TimeSpan.Zero, Member.Publish);
+        // An application campaigns as soon as it can.
+        After(TimeSpan.Zero, () => _site.Writes.Write(this));
     }
 
     private void Leave()

@@ -30,7 +30,7 @@ internal sealed class WriteChecker(Site site)
         foreach (Bytes key in _confirmed) MustHave(leader, key);
     }
 
-    private void Write(Replica replica)
+    public void Write(Replica replica)
     {
         Bytes key = Bytes.Utf8($"{++_begun}");
         Bytes? previous = _confirmed.Count > 0 ? _confirmed[^1] : null;
