@@ -17,7 +17,7 @@ public sealed class DeploymentTests(ITestOutputHelper output)
         "start over when removed", "start over without data", "start over after a handshake",
         "growth", "shrinking", "swap", "swap of a majority", "swap of a dead machine", "one address changes", "all addresses change",
         "rollback", "third list", "deployment without volumes", "stop of all",
-        "empty member beside a stale one", "wait for a learner to be forgotten",
+        "empty member beside a stale one", "wait for a learner to be forgotten", "newcomer that is forgotten",
         "kill", "power loss", "lost disk", "pause", "isolation", "partition", "cut in one direction", "confirmed write",
     ];
 

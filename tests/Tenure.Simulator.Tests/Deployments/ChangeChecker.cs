@@ -29,6 +29,9 @@ internal sealed class ChangeChecker(Site site)
         string change = $"{kind} of {site.Clusters.NameOf(id)} by {leader}";
         site.Count(kind, site.Clusters.Describe(next));
         if (id == leader.Id) site.Count($"{kind} of the leader");
+        int voters = next.Members.ToArray().Count(member => !member.IsLearner);
+        if (kind == "demotion" && !leader.IsStopping && voters < leader.List.Count)
+            site.Report("live-majority", $"there are fewer voters than the list has after the {change}");
         if (!leader.HasRunFor(FailureNoticed)) return;
 
         if (HasMajority(before, member => IsLive(leader, member)) && !HasMajority(next, member => IsLive(leader, member)))

@@ -14,12 +14,14 @@ internal sealed class ClusterChecker(Site site)
 
     /// <summary>The running leader of the cluster that has committed last.</summary>
     public Replica? Leader => site.Replicas.FirstOrDefault(replica =>
-        replica.Member is { Core.Role: Role.Leader } member && _clusters[member.Cluster] == _current && member.Core.Applied == _current.Applied);
+        replica.Member is { Core.Role: Role.Leader } member
+        && _clusters[member.Cluster] == _current && member.Core.Applied == _current.Applied);
 
-    public string NameOf(NodeId id) => site.Machines.FirstOrDefault(machine => machine.Replica?.Id == id)?.Name ?? _names.GetValueOrDefault(id, "?");
+    public string NameOf(NodeId id) =>
+        site.Machines.FirstOrDefault(machine => machine.Replica?.Id == id)?.Name ?? _names.GetValueOrDefault(id, "?");
 
-    public string Describe(Configuration configuration) =>
-        string.Join(' ', configuration.Members.ToArray().Select(member => $"{NameOf(member.Id)}:{member.Id.Value >> 52:x}:{member.Suffrage}"));
+    public string Describe(Configuration configuration) => string.Join(
+        ' ', configuration.Members.ToArray().Select(member => $"{NameOf(member.Id)}:{member.Id.Value >> 52:x}:{member.Suffrage}"));
 
     /// <summary>Whether the newest cluster that any disk has could not decide even if all deployed machines ran.</summary>
     /// <param name="without">A machine whose disk counts as lost.</param>
@@ -62,6 +64,13 @@ internal sealed class ClusterChecker(Site site)
         if (!_clusters[replica.Member!.Cluster].Accepted.Contains(replica.Id)) site.Report("admission", $"{replica} was never accepted");
     }
 
+    public void StartsOver(Replica replica, bool hasData)
+    {
+        History cluster = _clusters[replica.Member!.Cluster];
+        bool isNeeded = cluster.Number == _clusters.Count - 1 && cluster.Committed.Contains(replica.Id);
+        if (hasData && isNeeded) site.Report("lost-write", $"{replica} puts its data aside, although it is a member");
+    }
+
     /// <summary>Call it after each batch of a member, before its outbox is emptied.</summary>
     public void Observe(Replica replica, MemberLoop member)
     {
@@ -86,7 +95,7 @@ internal sealed class ClusterChecker(Site site)
     private void Begin(ulong id, Configuration members, LogIndex first)
     {
         History cluster = new(_clusters.Count) { Applied = first, Committed = members };
-        _clusters.Add(id, cluster);
+        if (!_clusters.TryAdd(id, cluster)) site.Report("one-cluster", $"cluster {id:x} is founded twice");
         foreach (ClusterMember member in cluster.Committed.Members)
         {
             _names[member.Id] = NameOf(member.Id);

@@ -104,20 +104,8 @@ internal sealed class DeploymentFaults
 
     private void Separate(string kind, Machine[] side)
     {
-        Set(isCut: true);
-        Begin(kind, string.Join(' ', side.Select(machine => machine.Name)), () => Set(isCut: false));
-
-        void Set(bool isCut)
-        {
-            foreach (Machine inside in side)
-            {
-                foreach (Machine outside in _site.Machines.Except(side))
-                {
-                    _site.SetCut(inside, outside, isCut);
-                    _site.SetCut(outside, inside, isCut);
-                }
-            }
-        }
+        _site.Separate(side, isCut: true);
+        Begin(kind, string.Join(' ', side.Select(machine => machine.Name)), () => _site.Separate(side, isCut: false));
     }
 
     private void Begin(string kind, object victim, Action end)

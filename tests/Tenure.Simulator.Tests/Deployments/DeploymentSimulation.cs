@@ -62,6 +62,7 @@ internal sealed class DeploymentSimulation
         }
 
         if (_site.Random.Chance(30)) AwaitRemovals();
+        else if (_site.Random.Chance(30)) ForgetNewcomer();
     }
 
     private int Size() => _site.Random.Pick([1, 1, 2, 3, 3, 3, 3, 4, 5, 5]);
@@ -258,6 +259,23 @@ internal sealed class DeploymentSimulation
         if (HasOnlyList()) return;
         _site.Count("wait for a learner to be forgotten", "");
         if (!_site.RunUntil(HasOnlyList, MemberPlan.ForgetAfter + SettleTime)) _site.Report("progress", $"a learner stays: {State()}");
+    }
+
+    /// <summary>A newcomer is cut off before it learns of its acceptance, and returns after the cluster has removed its id.</summary>
+    private void ForgetNewcomer()
+    {
+        Machine spare = _site.Random.Pick([.. _site.Machines.Except(Listed)]);
+        _site.Count("newcomer that is forgotten", spare.Name);
+        _list = _list.Append(new(spare.Name, NewAddress())).ToDictionary();
+        spare.LoseDisk();
+        spare.List = _list;
+        spare.Start();
+        _site.RunUntil(() => _site.Clusters.Leader?.Member!.Core.Members.Configuration.Contains(spare.Replica!.Id) == true, SettleTime);
+        _site.Separate([spare], isCut: true);
+        _site.Run(MemberPlan.ForgetAfter + TimeSpan.FromSeconds(3));
+        _site.Separate([spare], isCut: false);
+        Roll(maxSteps: int.MaxValue);
+        Settle();
     }
 
     private string State() => string.Concat(Deployed.Select(machine => $"\n{machine}"));

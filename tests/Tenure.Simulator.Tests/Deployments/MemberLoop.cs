@@ -39,7 +39,7 @@ internal sealed class MemberLoop
         Core = new NodeCore(new RaftOptions { Id = identity.Member }, policy, storage, site.Random.Next(), site.Clock);
         _log = new SimulatedLog(site.Scheduler, storage.Log, new DiskGate(), SyncTime, Written, failure => throw failure);
         _snapshots = new SimulatedSnapshots(
-            site.Scheduler, storage.Snapshots, new DiskGate(), SyncTime, result => replica.Run(() => Post(result)), failure => throw failure);
+            site.Scheduler, storage.Snapshots, new DiskGate(), SyncTime, SnapshotTaskDone, failure => throw failure);
     }
 
     public ulong Cluster { get; }
@@ -116,6 +116,8 @@ internal sealed class MemberLoop
         Core.Written(writes[^1].Id, _site.Clock);
         Settle();
     });
+
+    private void SnapshotTaskDone(NodeEvent result) => _replica.Run(() => Post(result));
 
     private void Settle()
     {

@@ -124,6 +124,7 @@ internal sealed class Replica
     public void StartOver(string cause)
     {
         _site.Count(cause, this);
+        _site.Clusters.StartsOver(this, Own.HasData());
         Machine.StartOver();
     }
 

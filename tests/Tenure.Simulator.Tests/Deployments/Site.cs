@@ -119,12 +119,23 @@ internal sealed class Site
         _linkChangedAt[from.Number, to.Number] = Now;
     }
 
+    /// <summary>Cuts or heals all links between these machines and the others.</summary>
+    public void Separate(Machine[] side, bool isCut)
+    {
+        foreach (Machine inside in side)
+        {
+            foreach (Machine outside in Machines.Except(side))
+            {
+                SetCut(inside, outside, isCut);
+                SetCut(outside, inside, isCut);
+            }
+        }
+    }
+
     /// <summary>Whether both replicas have run, and could reach each other, for all this time.</summary>
     public bool HaveContact(Replica one, Replica other, TimeSpan duration) =>
-        one.HasRunFor(duration) && other.HasRunFor(duration) && AreLinked(one.Machine, other.Machine, duration);
-
-    public bool AreLinked(Machine one, Machine other, TimeSpan duration) =>
-        HasBeen(isCut: false, one, other, duration) && HasBeen(isCut: false, other, one, duration);
+        one.HasRunFor(duration) && other.HasRunFor(duration)
+        && HasBeen(isCut: false, one.Machine, other.Machine, duration) && HasBeen(isCut: false, other.Machine, one.Machine, duration);
 
     public bool AreSeparated(Machine one, Machine other, TimeSpan duration) =>
         HasBeen(isCut: true, one, other, duration) || HasBeen(isCut: true, other, one, duration);
