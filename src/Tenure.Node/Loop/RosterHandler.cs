@@ -14,11 +14,8 @@ internal sealed class RosterHandler(RaftNode raft, Effects effects, AppliedState
     public void Handle(RosterReported report, MonotonicTime now)
     {
         if (raft.Role != Role.Leader) return;
-        MemberTable table = applied.Members;
-        // An id must never return, and the applied table must know of each removal for that.
-        if (!table.Configuration.Members.ToArray().All(member => raft.Configuration.Contains(member.Id))) return;
-        IEnumerable<Introduction> others = report.Others.Where(other => !table.Removed.Contains(other.Id));
-        MemberPlan plan = new(report.Own, others, Introductions.MembersOf(raft.Configuration, table), ActivityOf);
+        // A replica that was removed before it had a log is added again. Only then does it join, learn of its removal, and start over.
+        MemberPlan plan = new(report.Own, report.Others, Introductions.MembersOf(raft.Configuration, applied.Members), ActivityOf);
         if (plan.Next(address => MemberContext.Write([address])) is { } change) raft.TryChange(change, now, effects);
 
         Activity ActivityOf(NodeId member) =>
