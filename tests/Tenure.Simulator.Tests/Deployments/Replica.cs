@@ -59,6 +59,8 @@ internal sealed class Replica
 
     public bool IsStopping => Presence != Presence.Running;
 
+    private TimeSpan Interval => Member is null ? Roster.PollInterval / 3 : Roster.PollInterval;
+
     private Introduction Own => Member is { } member ? _self.With(member.Core.ToStatus(member.Cluster, 0), member.Core.Members) : _self;
 
     public void Start()
@@ -133,7 +135,7 @@ internal sealed class Replica
 
     private void Tick()
     {
-        After(Roster.PollInterval, Tick);
+        After(Interval, Tick);
         Introduction own = Own;
         _addresses = _roster.Addresses(own, _site.Clock);
         foreach (string address in _addresses)
@@ -141,7 +143,7 @@ internal sealed class Replica
 
         if (Member is null) Decide();
         else if (Admission.MustStartOver(own, _roster)) StartOver(own.HasData() ? "start over when removed" : "start over without data");
-        else Member.Post(new RosterReported(own, _roster.Others));
+        else Member.Post(new RosterReported(own, _roster.PeersOf(own)));
     }
 
     private void Poll(string address)
@@ -172,7 +174,7 @@ internal sealed class Replica
             if (response is null) _roster.Failed(address, "no response", requestedAt);
             else _roster.Responded(address, response, requestedAt, _site.Clock);
             if (response is not null) _seenAt[response.Id] = address;
-            After(Roster.PollInterval, () => Poll(address));
+            After(Interval, () => Poll(address));
             Decide();
         }
     }
