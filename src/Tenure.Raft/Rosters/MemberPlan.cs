@@ -55,10 +55,14 @@ internal sealed class MemberPlan
         return Promotion() ?? Demotion() ?? (ConfigurationChange?)Removal();
     }
 
+    /// <summary>
+    /// A list must connect the replica with the cluster. A member's list counts too, because the only member that the replica
+    /// lists may have been its former self.
+    /// </summary>
     private bool IsNewcomer(Introduction replica) =>
         replica is { Cluster: 0, Presence: Presence.Running } && replica.Peers.ContainsKey(replica.Name)
         && _seats.All(seat => seat.Member.Id != replica.Id)
-        && _seats.Any(seat => replica.Peers.ContainsKey(seat.Name));
+        && (_seats.Any(seat => seat.IsListedBy(replica)) || _staying.Any(member => member.Peers.ContainsKey(replica.Name)));
 
     /// <summary>
     /// A learner gets a vote when all lists name it. So a member that has lost its disk also returns during a deployment. An
@@ -75,14 +79,15 @@ internal sealed class MemberPlan
 
     /// <summary>
     /// A voter that the common list lacks becomes a learner, so that its replica works until it is stopped. Those that are
-    /// gone come first, and the leader comes last.
+    /// gone come first, then those that stop or lag, because the majority must not rely on them. The leader comes last.
     /// </summary>
     private DemoteVoter? Demotion()
     {
         Introduction common = _staying[0];
         Seat[] listed = [.. Voters.Where(voter => voter.IsListedBy(common))];
         if (!_staying.All(common.HasListOf) || listed.Length < common.Peers.Count) return null;
-        Seat? next = Voters.Except(listed).OrderBy(voter => !voter.IsGone).ThenBy(voter => voter.Member.Id == _leader).FirstOrDefault();
+        Seat? next = Voters.Except(listed)
+            .OrderBy(voter => !voter.IsGone).ThenBy(voter => voter.IsReady).ThenBy(voter => voter.Member.Id == _leader).FirstOrDefault();
         return next is not null && (next.IsGone || listed.All(voter => voter.IsReady)) ? new DemoteVoter(next.Member.Id) : null;
     }
 
