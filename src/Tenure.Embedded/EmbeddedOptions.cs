@@ -137,6 +137,9 @@ public sealed class EmbeddedOptions : IServiceOptions
 
     internal bool HasCredentials => HasCertificate || Secrets.Length > 0;
 
+    /// <summary>Whether the ports were just reserved, so that no member of a former cluster can call them.</summary>
+    internal bool HasNewPorts { get; set; }
+
     internal bool IsListed => Peers.ContainsKey(Name);
 
     internal TimeSpan ShortestElectionTimeout => ElectionTimeout * 3 / 5;

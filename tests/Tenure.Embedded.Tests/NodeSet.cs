@@ -21,7 +21,7 @@ internal sealed class NodeSet : IDisposable
     public static EmbeddedOptions OptionsOf(
         string name, string folder, IEnumerable<string> ports, Action<EmbeddedOptions>? configure = null)
     {
-        EmbeddedOptions options = new() { Name = name, DataDirectory = Path.Combine(folder, name) };
+        EmbeddedOptions options = new() { Name = name, DataDirectory = Path.Combine(folder, name), HasNewPorts = true };
         foreach ((string member, string port) in Names.Zip(ports)) options.Peers[member] = $"127.0.0.1:{port}";
         configure?.Invoke(options);
         return options;

@@ -1,6 +1,8 @@
+using System.Net.Security;
 using System.Net.Sockets;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Tenure.Node.Peers;
+using Tenure.Node.Tls;
 
 namespace Tenure.Embedded.Tests;
 
@@ -57,6 +59,22 @@ public sealed class SecurityTests
         (await replicas.HealthAsync('b')).Status.ShouldBe(HealthStatus.Degraded);
         Directory.GetFiles(replicas.DirectoryOf('b')).Select(Path.GetFileName).ShouldBe(["lock"]);
         await replicas.SeesAsync('a', voters: "a");
+    }
+
+    [Fact]
+    public async Task A_caller_that_names_the_secret_but_lacks_its_key_is_refused()
+    {
+        await using Replicas replicas = new() { Release = With(options => options.Secret = First) };
+        await replicas.StartAsync("a", "a");
+        await replicas.LeaderAsync();
+        using SharedSecret right = new(First), wrong = new(Second);
+        SslClientAuthenticationOptions options = right.ForServer();
+        options.ClientCertificateContext = wrong.ForServer().ClientCertificateContext;
+
+        (await SendAsync(replicas.PortOf('a'), Discovery.EncodeQuestion(), right.ForServer())).ShouldBePositive();
+        (await SendAsync(replicas.PortOf('a'), Discovery.EncodeQuestion(), options)).ShouldBe(0);
+
+        await replicas.LogOf('a').WaitForAsync("CallerRefused", "it does not know the Secret");
     }
 
     [Fact]
@@ -189,16 +207,18 @@ public sealed class SecurityTests
     }
 
     /// <summary>Returns how many bytes the member sends before it closes the connection.</summary>
-    private static async Task<int> SendAsync(int port, byte[] bytes)
+    private static async Task<int> SendAsync(int port, byte[] bytes, SslClientAuthenticationOptions? tls = null)
     {
         using CancellationTokenSource deadline = new(Eventually.Deadline);
         using TcpClient client = new();
         await client.ConnectAsync("127.0.0.1", port, deadline.Token);
-        await client.GetStream().WriteAsync(bytes, deadline.Token);
+        await using Stream stream = tls is null ? client.GetStream() : new SslStream(client.GetStream());
         using MemoryStream response = new();
         try
         {
-            await client.GetStream().CopyToAsync(response, deadline.Token);
+            if (stream is SslStream secure) await secure.AuthenticateAsClientAsync(tls!, deadline.Token);
+            await stream.WriteAsync(bytes, deadline.Token);
+            await stream.CopyToAsync(response, deadline.Token);
         }
         catch (IOException)
         {

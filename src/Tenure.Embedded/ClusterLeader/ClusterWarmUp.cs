@@ -25,6 +25,7 @@ internal static class ClusterWarmUp
     private static EmbeddedOptions OptionsOf(string name, WarmUpFolder folder, string[] addresses)
     {
         EmbeddedOptions options = new() { Name = name, Cluster = "warm-up", DataDirectory = Path.Combine(folder.FullName, name) };
+        options.HasNewPorts = true;
         foreach ((string member, string address) in Names.Zip(addresses)) options.Peers[member] = address;
         return options;
     }

@@ -65,7 +65,7 @@ internal sealed class MemberRun : IAsyncDisposable
         {
             // The node will open the port again. Until then, it serves only introductions.
             await using TcpPeerNetwork port = TcpPeerNetwork.StartWithoutNode(_setup.Listen, _streams, _hooks, time, _logger);
-            MonotonicTime since = _runtime.Clock.Now;
+            MonotonicTime since = _options.HasNewPorts ? MonotonicTime.LongAgo : _runtime.Clock.Now;
             for (Meeting.Refresh(); !Meeting.HasPolledAll; Meeting.Refresh()) await _runtime.DelayAsync(Meeting.Interval / 8, stop);
             cluster = _stored is null ? await AwaitAdmissionAsync(waits, since, stop) : Recover(_stored);
         }
