@@ -70,7 +70,8 @@ spec:
                   matchLabels: { app: report }
       containers:
         - name: report
-          # The image must start the program without a shell. Debian's `sh` drops variables whose names have a dash.
+          # Debian's `sh` drops variables whose names have a dash. If the image starts the program with a shell, put all members
+          # into one variable: `Embedded__Peers` with `report-0=report-0.report-members:7001,report-1=...`.
           image: report:latest
           imagePullPolicy: IfNotPresent
           env:
