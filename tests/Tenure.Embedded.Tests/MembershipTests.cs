@@ -150,6 +150,14 @@ public sealed class MembershipTests
 
         (await Should.ThrowAsync<LeaderElectionException>(replicas.StartAsync("c", "abc")))
             .Message.ShouldContain("a majority of the members");
+        // A member that refuses the connection still runs.
+        replicas.Release += options => options.Secret = new string('s', 32);
+        await replicas.StopAsync("a");
+        await File.WriteAllTextAsync(Path.Combine(replicas.DirectoryOf('a'), "authenticated"), "");
+        await replicas.StartAsync("a", "abc");
+        replicas.Release += options => options.Secret = new string('t', 32);
+        (await Should.ThrowAsync<LeaderElectionException>(replicas.StartAsync("c", "abc")))
+            .Message.ShouldContain("a majority of the members");
     }
 
     [Fact]

@@ -17,8 +17,11 @@ public sealed class SecurityTests
     public async Task Deployments_introduce_a_secret_and_replace_it()
     {
         await using Replicas replicas = new();
-        await replicas.StartAsync("abc", "abc");
+        // The log of the first member begins with a table that has nobody else.
+        await replicas.StartAsync("a", "a");
         await replicas.WriteAsync('a', "kept");
+        await replicas.StartAsync("bc", "abc");
+        await replicas.RollAsync("a", "abc");
         await replicas.SeesAsync('c', voters: "abc");
 
         // A file or a variable often ends with a line break.

@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
-using Tenure.Node.Tls;
 using Tenure.Protocols;
 
 namespace Tenure.Embedded;
@@ -9,34 +8,45 @@ namespace Tenure.Embedded;
 internal sealed class ClusterLog(string name, ElectionRuntime runtime, ILogger logger)
 {
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
 
-    private readonly RecentWords _recent = new(runtime.Time);
-    private readonly Dictionary<string, (MonotonicTime Since, string? Logged)> _findings = [];
-    private string? _members;
+    /// <summary>The members are logged when they have not changed for this long.</summary>
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>For each kind of finding: when it began or was last logged, and the message that was logged.</summary>
+    private readonly Dictionary<string, (MonotonicTime At, string? Logged)> _findings = [];
+
+    private (string? Text, MonotonicTime Since) _members;
+    private string? _loggedMembers;
 
     public void Write(ClusterReport report)
     {
         MonotonicTime now = runtime.Clock.Now;
-        // The lag changes all the time.
-        if (report.Members is { } members && members.Describe(withLag: false) is var text && text != _members)
-        {
-            _members = text;
-            string withLag = members.Describe(withLag: true);
-            logger.MembersChanged(name, withLag);
-        }
-
+        if (report.Members is { } members) Write(members, now);
         ElectionProblem[] findings = [.. report.Problems, .. report.Warnings];
         foreach (string over in _findings.Keys.Except(findings.Select(finding => finding.Kind)).ToArray()) _findings.Remove(over);
         foreach (ElectionProblem finding in findings)
         {
             if (_findings.TryAdd(finding.Kind, (now, null)) && finding.Kind == ElectionProblem.NotAMember)
                 logger.MemberWaits(finding.Message);
-            (MonotonicTime since, string? logged) = _findings[finding.Kind];
-            bool isDue = now >= since + GracePeriod && (finding.Message != logged || report.Problems.Contains(finding));
-            if (!isDue || !_recent.IsNew(finding.Message)) continue;
-            _findings[finding.Kind] = (since, finding.Message);
+            (MonotonicTime at, string? logged) = _findings[finding.Kind];
+            if (finding.Message == logged && report.Warnings.Contains(finding)) continue;
+            if (now < at + (logged is null ? GracePeriod : finding.Message == logged ? RepeatInterval : MinInterval)) continue;
+            _findings[finding.Kind] = (now, finding.Message);
             logger.ClusterNeedsAttention(finding.Kind, finding.Message);
         }
+    }
+
+    private void Write(MemberList members, MonotonicTime now)
+    {
+        // The lag changes all the time.
+        string text = members.Describe(withLag: false);
+        if (text != _members.Text) _members = (text, now);
+        if (text == _loggedMembers || now < _members.Since + SettlingTime) return;
+        _loggedMembers = text;
+        string withLag = members.Describe(withLag: true);
+        logger.MembersChanged(name, withLag);
     }
 }
 
@@ -62,6 +72,6 @@ internal static partial class EmbeddedLogMessages
     [LoggerMessage(1306, LogLevel.Warning, "Refused '{Name}' at {Remote}, which has the Cluster '{Cluster}'. Correct its Peers.")]
     public static partial void OtherClusterCalled(this ILogger logger, EndPoint? remote, string name, string cluster);
 
-    [LoggerMessage(1307, LogLevel.Information, "The embedded member '{Name}' stays until {Peers} have finished their runs.")]
+    [LoggerMessage(1307, LogLevel.Information, "The embedded member '{Name}' stays for the runs of {Peers}.")]
     public static partial void MemberStays(this ILogger logger, string name, string peers);
 }

@@ -28,7 +28,7 @@ internal sealed class ClusterReport
         if (_voters.Length > 0) Members = new([.. own.Members.Select(ToRow).OrderBy(row => row.Name, StringComparer.Ordinal)], spare);
         Introduction? foreign = roster.Others.Except(_all).FirstOrDefault(other => other.HasData() && own.HasData());
         Problems = Found(
-            (ElectionProblem.NoMajority, own.Fault is null || _voters.Length == 0 ? null : DescribeLostMajority(subject)),
+            (ElectionProblem.NoMajority, own.Fault is null || _voters.Length == 0 ? null : DescribeLostMajority(subject, roster)),
             (ElectionProblem.OtherCluster, foreign is null ? null : $"'{foreign.Name}' at {Typed(foreign.Address)} belongs to another "
                 + "cluster, so there can be two leaders: correct Peers, or stop the replicas of one cluster and empty their DataDirectory"),
             (ElectionProblem.Unauthenticated, !isExposed ? null : $"anybody who reaches {subject} is accepted, " + (options.HasCredentials
@@ -36,7 +36,7 @@ internal sealed class ClusterReport
                 : "so deploy a Secret or a CertificateFile, or set AllowUnauthenticated")));
         Warnings = Found(
             ("member_missing", own.Members.Where(member => ReplicaOf(member) is null && (member.IsVoter || IsListed(member))).ToArray()
-                is [_, ..] missing ? $"no response from {Locate(missing.Select(member => (member.Name, member.Address)))}" : null),
+                is [_, ..] missing ? $"no response from {Locate(missing.Select(member => (NameOf(member), member.Address)))}" : null),
             ("members_differ", DescribeDifference()),
             ("even_members", own.Peers.Count % 2 == 1 ? null : $"Peers has {own.Peers.Count} members: 3 can lose one of them, "
                 + "5 can lose two; an even number can lose no more than the odd number below it"),
@@ -65,15 +65,20 @@ internal sealed class ClusterReport
 
     private Introduction? ReplicaOf(KnownMember member) => Array.Find(_all, replica => replica.Id == member.Id);
 
-    private bool IsListed(KnownMember member) => _own.Peers.ContainsKey(member.Name);
+    /// <summary>A learner publishes its name only when it runs.</summary>
+    private string NameOf(KnownMember member) => ReplicaOf(member)?.Name
+        ?? (member.Name != "" ? member.Name : _own.Peers.FirstOrDefault(peer => peer.Value == member.Address).Key ?? "unnamed");
+
+    private bool IsListed(KnownMember member) => _own.Peers.ContainsKey(NameOf(member));
 
     private MemberRow ToRow(KnownMember member)
     {
         Introduction? replica = ReplicaOf(member);
-        string role = replica is { Leads: true } ? "leader" : member.IsVoter ? "voter" : "learner";
+        // Responses have different ages, so a former leader may still say that it leads.
+        Introduction? leader = _all.Where(one => one.Leads).MaxBy(one => one.Last.Term);
+        string role = member.Id == leader?.Id ? "leader" : member.IsVoter ? "voter" : "learner";
         string? fault = replica is null ? "does not respond" : replica.Fault is null ? null : OneLine.Of(replica.Fault);
-        string name = replica?.Name ?? member.Name;
-        return new(name, Typed(member.Address), _own.Peers.ContainsKey(name) ? role : $"{role}, not in Peers", fault)
+        return new(NameOf(member), Typed(member.Address), IsListed(member) ? role : $"{role}, not in Peers", fault)
         {
             LagMilliseconds = fault is null ? (long)replica!.Lag.TotalMilliseconds : null,
         };
@@ -82,10 +87,10 @@ internal sealed class ClusterReport
     private string Describe(AdmissionStep step) => step switch
     {
         AwaitPeers { Names: [_, ..] names } =>
-            $"waits for {Locate(names.Select(name => (name, _own.Peers[name])))}. A new cluster begins when all replicas in Peers run, "
-            + "so start them together, and not one after the other is ready",
-        AwaitCluster { Member: var member } when member.Members.FirstOrDefault(known => known.Name == _own.Name) is { } former =>
-            $"has an empty DataDirectory. It returns when a majority of the members runs, and the former '{former.Name}' does not respond",
+            $"waits for {Locate(names.Select(name => (name, _own.Peers[name])))}. It has no data, so it needs a member that has, or "
+            + "all replicas in Peers for a new cluster. Start them together: in a StatefulSet, with podManagementPolicy Parallel",
+        AwaitCluster { Member: var member } when member.Members.Any(known => known.Name == _own.Name) =>
+            $"has an empty DataDirectory. It returns when a majority of the members runs, and the former '{_own.Name}' does not respond",
         AwaitCluster { Member.Name: var name } =>
             $"waits until the cluster of '{name}' adds it. Its leader must run this version, and reach {Typed(_own.Address)}",
         _ => "has met all replicas in Peers, and waits for the cluster to begin",
@@ -106,13 +111,15 @@ internal sealed class ClusterReport
     private static string ListOf(Introduction replica) =>
         string.Join(", ", replica.Peers.Select(peer => $"{peer.Key}={Typed(peer.Value)}").Order(StringComparer.Ordinal));
 
-    private string? DescribeLostMajority(string subject)
+    private string? DescribeLostMajority(string subject, Roster roster)
     {
         Introduction[] survivors = [.. _all.Where(replica => replica.Cluster == _own.Cluster)];
         if (Admission.HasMajority(_voters, survivors)) return null;
+        string lost = $"{subject} reaches no majority of the voters, which are {Quote(_voters.Select(NameOf))}";
+        if (Admission.MayHaveMajority(_own, roster)) return lost;
         Introduction best = survivors.OrderByDescending(one => one.Last).ThenBy(one => one.Name, StringComparer.Ordinal).First();
-        return $"{subject} reaches no majority of the voters, which are {Quote(_voters.Select(voter => voter.Name))}. Start them with "
-            + $"their data, also if Peers no longer names them. Only if most are gone for good, set RecoverFrom to '{RecoveryKeyOf(best)}'";
+        return $"{lost}. Start them with their data, also if Peers no longer names them. Only if most disks are gone for good, "
+            + $"set RecoverFrom to '{RecoveryKeyOf(best)}'";
     }
 
     private string? DescribeDifference()
@@ -122,7 +129,7 @@ internal sealed class ClusterReport
         if (Array.Find(_all, other => other.Settings != _own.Settings) is { } unlike)
             return $"'{unlike.Name}' has {unlike.Settings}, but '{_own.Name}' has {_own.Settings}";
         (string, string)[] absent =
-            [.. _own.Peers.Where(peer => _own.Members.All(member => member.Name != peer.Key)).Select(peer => (peer.Key, peer.Value))];
+            [.. _own.Peers.Where(peer => _own.Members.All(member => NameOf(member) != peer.Key)).Select(peer => (peer.Key, peer.Value))];
         return absent is [] || _voters is [] ? null : $"the cluster cannot follow Peers without {Locate(absent)}";
     }
 }

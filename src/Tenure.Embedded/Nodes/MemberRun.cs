@@ -88,8 +88,10 @@ internal sealed class MemberRun : IAsyncDisposable
             Introduction own = Meeting.Own;
             if (Meeting.Read(roster => Admission.MustStartOver(own, roster))) node.StopRemoved();
             else node.Report(own, Meeting.Read(roster => roster.PeersOf(own)));
-            RefusePlainIfAllCan(node, own);
-            Publish(own, step: null);
+            RefusePlainIfAllCan(node);
+            // The log is being applied at first, and has former tables of members.
+            bool isCurrent = node.Published.IsCompleted || (node.Status.Applied >= node.Status.Commit && own.IsAmong(own.Members));
+            Publish(isCurrent ? own : own with { Members = [] }, step: null);
             await node.Completion.WaitAsync(Meeting.Interval, _runtime.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -124,8 +126,10 @@ internal sealed class MemberRun : IAsyncDisposable
     {
         Introduction own = _setup.Self;
         Introduction[] survivors = [own, .. Meeting.Read(roster => roster.Others).Where(other => other.Cluster == own.Cluster)];
-        if (Admission.HasMajority(own.Members, survivors))
-            throw new NodeStartException("RecoverFrom names it, but a majority of the members runs; remove that option");
+        if (Meeting.Read(roster => Admission.MayHaveMajority(own, roster)))
+            throw new NodeStartException(
+                "RecoverFrom names it, but a majority of the members still has open ports; remove that option, "
+                + "or start the lost replicas with empty directories");
         if (survivors.MaxBy(survivor => survivor.Last) is { } best && best.Last > own.Last)
             throw new NodeStartException($"'{best.Name}' has later writes; set RecoverFrom to '{ClusterReport.RecoveryKeyOf(best)}'");
         ulong cluster = _directory.Recover(own, stored);
@@ -134,10 +138,12 @@ internal sealed class MemberRun : IAsyncDisposable
     }
 
     /// <summary>A member that has got its credentials in a deployment must still accept those that wait for their turn.</summary>
-    private void RefusePlainIfAllCan(ClusterNode node, Introduction own)
+    private void RefusePlainIfAllCan(ClusterNode node)
     {
-        if (!_streams.AllowsPlain || !_options.HasCredentials || _options.AllowUnauthenticated || own.Members.Count == 0) return;
-        if (!own.Members.All(member => member.Id == own.Id || Meeting.IsEncrypted(member.Address))) return;
+        if (!_streams.AllowsPlain || !_options.HasCredentials || _options.AllowUnauthenticated) return;
+        // Until this member has caught up, its table can be from a time when it was alone.
+        if (node.Published is not { IsCompletedSuccessfully: true, Result: true }) return;
+        if (!node.Members.All(member => member.Id == node.Status.Member || Meeting.IsEncrypted(member.PeerUrls[0]))) return;
         _streams.RefusePlain();
         try
         {

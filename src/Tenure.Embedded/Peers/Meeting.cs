@@ -117,7 +117,7 @@ internal sealed class Meeting(Func<Introduction> describe, MemberStreams streams
                 stream = null;
                 lock (_gate)
                 {
-                    _roster.Failed(address, Describe(exception), requestedAt);
+                    _roster.Failed(address, Describe(exception), requestedAt, isOpen: exception is not ConnectException);
                     _encrypted.Remove(address);
                 }
             }

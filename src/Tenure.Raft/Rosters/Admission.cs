@@ -44,6 +44,16 @@ internal static class Admission
             && !all.Any(replica => replica.Cluster == own.Cluster && (replica.HasData() || HasMajority(replica.Members, all)));
     }
 
+    /// <summary>Whether a recovery could make a second cluster. A voter whose port is open may only have other credentials.</summary>
+    public static bool MayHaveMajority(Introduction own, Roster roster)
+    {
+        KnownMember[] voters = [.. own.Members.Where(member => member.IsVoter)];
+        int running = voters.Count(voter => voter.Id == own.Id || roster.Contacts.Any(contact => contact.Peer is { } peer
+            ? peer.Id == voter.Id && peer.Cluster == own.Cluster
+            : contact.IsOpen && (contact.Address == voter.Address || contact.Address == own.Peers.GetValueOrDefault(voter.Name))));
+        return 2 * running > voters.Length;
+    }
+
     /// <summary>Whether most voters are among these replicas.</summary>
     public static bool HasMajority(IReadOnlyList<KnownMember> members, IEnumerable<Introduction> replicas)
     {

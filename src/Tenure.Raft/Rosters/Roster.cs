@@ -51,8 +51,8 @@ internal sealed class Roster
         _contacts[address] = new Contact(address, requestedAt) { Peer = peer, Since = since };
     }
 
-    public void Failed(string address, string reason, MonotonicTime requestedAt) =>
-        _contacts[address] = new Contact(address, requestedAt) { Failure = reason };
+    public void Failed(string address, string reason, MonotonicTime requestedAt, bool isOpen = false) =>
+        _contacts[address] = new Contact(address, requestedAt) { Failure = reason, IsOpen = isOpen };
 }
 
 /// <summary>The result of the last request to an address.</summary>
@@ -65,4 +65,7 @@ internal sealed record Contact(string Address, MonotonicTime RequestedAt)
     public MonotonicTime Since { get; init; }
 
     public string? Failure { get; init; }
+
+    /// <summary>Whether the port had accepted the connection before that failure.</summary>
+    public bool IsOpen { get; init; }
 }

@@ -4,7 +4,7 @@ namespace Tenure;
 /// <param name="Spare">How many more voters may fail. It is negative without a majority.</param>
 internal sealed record MemberList(IReadOnlyList<MemberRow> Rows, int Spare)
 {
-    public string Tolerance => Spare < 0 ? "no majority works" : Spare == 0 ? "no more may fail" : $"{Spare} more may fail";
+    public string Tolerance => Spare < 0 ? "too few work" : Spare == 0 ? "no more may fail" : $"{Spare} more may fail";
 
     public string Describe(bool withLag) => $"the members {string.Join(", ", Rows.Select(row => row.Describe(withLag)))}; {Tolerance}";
 }
