@@ -56,6 +56,9 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
     /// <summary>The member; null until it has started.</summary>
     internal ClusterNode? Started => _running.Task is { IsCompletedSuccessfully: true } running ? running.Result.Node : null;
 
+    /// <summary>Why the last attempt to start has failed; null if it has not.</summary>
+    internal string? StartFailure { get; private set; }
+
     internal ClusterReport? Report => _run?.Report;
 
     /// <summary>The connection to the cluster's store. It has the records, however the elections are decided.</summary>
@@ -188,7 +191,7 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
             }
             catch (Exception exception) when (!_stop.IsCancellationRequested)
             {
-                failure = exception;
+                (failure, _run, StartFailure) = (exception, null, exception.Message);
                 if (_started.Task.IsCompleted) IncidentLog.TaskFailed(_logger, "start", exception.Message);
                 if (!_started.Task.IsCompleted || !NodeSupervisor.IsTemporary(exception)) Refuse(exception);
             }
@@ -210,6 +213,7 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
 
         await using MemberRun run = _run = new(_options, directory, () => _presence, _runtime, _logger);
         await using RunningNode running = await run.StartAsync(() => _started.TrySetResult(), _time, _stop.Token);
+        StartFailure = null;
         Task attending = run.AttendAsync(running.Node, _stop.Token);
         // A member without data does not know yet that the revisions must rise, and could take a low token.
         if (!run.Meeting.Own.HasData())
@@ -232,7 +236,6 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
         string reason = cause.Message.Replace(
             DamagedDirectory.Advice, "If the other members have a majority, empty its DataDirectory, and it returns as a new member");
         LeaderElectionException refusal = new($"The embedded member '{_options.Name}' cannot start: {reason}", isTransient: false, cause);
-        _run = null;
         Pending().SetException(refusal);
         _started.TrySetException(refusal);
         // Each caller awaits only one of the two.

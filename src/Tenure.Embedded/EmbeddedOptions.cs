@@ -97,7 +97,7 @@ public sealed class EmbeddedOptions : IServiceOptions
 
     /// <summary>
     /// Replaces a cluster whose majority is gone for good. Copy the value from the log. It names a surviving member and the
-    /// lost cluster, so it works only once. Writes that this member lacks are lost.
+    /// end of its log, so it works at most once. Writes that this member lacks are lost.
     /// </summary>
     public string? RecoverFrom { get; set; }
 
@@ -127,7 +127,7 @@ public sealed class EmbeddedOptions : IServiceOptions
         Setting.Text(TrustedCaFile, value => TrustedCaFile = value),
         Setting.Switch(AllowUnauthenticated, value => AllowUnauthenticated = value),
         Setting.Text(RecoverFrom, value => RecoverFrom = value)
-            .Must(key => string.IsNullOrWhiteSpace(key) || key.Contains('@'), "be the value from the log, such as a@5f3c9e01b2d47a68"),
+            .Must(key => string.IsNullOrWhiteSpace(key) || key.Contains('@'), "be the value from the log, such as a@5f3c9e01b2d4-812"),
     ];
 
     /// <summary>A file or a variable often ends with a line break, which is no part of the secret.</summary>

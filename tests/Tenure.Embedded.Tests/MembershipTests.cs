@@ -118,14 +118,18 @@ public sealed class MembershipTests
         await replicas.WriteAsync('c', "kept");
         await replicas.StopAsync("abc");
         replicas.LoseDisk('a');
+        Directory.Move(replicas.DirectoryOf('b'), replicas.DirectoryOf('x'));
         long last = replicas.LastToken;
-        await replicas.StartAsync("ac", "abc");
+        await replicas.StartAsync("abc", "abc");
         string key = (await replicas.SaysAsync('c', "set RecoverFrom to 'c@")).Description!.Split("RecoverFrom to '")[1].Split('\'')[0];
 
+        await replicas.StopAsync("b");
         replicas.Release += options => options.RecoverFrom = key;
         await replicas.RollAsync("c", "abc");
         await replicas.LeaderAsync(above: last);
         // The member that was thought to be gone comes back with the former cluster's log.
+        replicas.LoseDisk('b');
+        Directory.Move(replicas.DirectoryOf('x'), replicas.DirectoryOf('b'));
         await replicas.StartAsync("b", "abc");
         await replicas.SeesAsync('b', voters: "abc");
         await replicas.RollAsync("c", "abc");
@@ -135,29 +139,52 @@ public sealed class MembershipTests
         Directory.GetFiles(Path.Combine(replicas.DirectoryOf('b'), "former"), "*.wal").ShouldNotBeEmpty();
     }
 
-    [Fact]
-    public async Task A_recovery_is_refused_beside_a_majority()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_recovery_is_ignored_beside_a_majority_and_not_suggested_in_a_restart(bool hasTheSecret)
     {
         await using Replicas replicas = new();
+        replicas.Release += options => options.Secret = new string('s', 32);
         await replicas.StartAsync("abc", "abc");
-        await replicas.SeesAsync('c', voters: "abc");
+        await replicas.WriteAsync('c', "kept");
         await replicas.StopAsync("ab");
-        string key = (await replicas.SaysAsync('c', "set RecoverFrom to 'c@")).Description!.Split("RecoverFrom to '")[1].Split('\'')[0];
+        (await replicas.SaysAsync('c', "reaches no majority")).Description!.ShouldNotContain("RecoverFrom");
         await replicas.StopAsync("c");
         await replicas.StartAsync("a", "abc");
 
-        replicas.Release += options => options.RecoverFrom = key;
+        replicas.Release += options =>
+        {
+            using MemberDirectory directory = new(options.DataDirectory);
+            options.RecoverFrom = ClusterReport.RecoveryKeyOf(new MemberSetup(options, directory.Read()).Self);
+            if (!hasTheSecret) options.Secret = new string('t', 32);
+        };
+        await replicas.StartAsync("c", "abc");
 
-        (await Should.ThrowAsync<LeaderElectionException>(replicas.StartAsync("c", "abc")))
-            .Message.ShouldContain("a majority of the members");
-        // A member that refuses the connection still runs.
-        replicas.Release += options => options.Secret = new string('s', 32);
-        await replicas.StopAsync("a");
-        await File.WriteAllTextAsync(Path.Combine(replicas.DirectoryOf('a'), "authenticated"), "");
-        await replicas.StartAsync("a", "abc");
-        replicas.Release += options => options.Secret = new string('t', 32);
-        (await Should.ThrowAsync<LeaderElectionException>(replicas.StartAsync("c", "abc")))
-            .Message.ShouldContain("a majority of the members");
+        await Eventually.IsTrueAsync("it decides", () => replicas.LogOf('c').Ids.Any(id => id is 1305 or 1308));
+        replicas.LogOf('c').TextsOf("ClusterRecovered").ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_copy_of_a_running_member_is_reported_and_does_not_take_its_place()
+    {
+        await using Replicas replicas = new();
+        await replicas.StartAsync("abc", "abc");
+        await replicas.WriteAsync('b', "kept");
+        await replicas.StopAsync("b");
+        Directory.CreateDirectory(replicas.DirectoryOf('x'));
+        foreach (string file in Directory.GetFiles(replicas.DirectoryOf('b')))
+            File.Copy(file, Path.Combine(replicas.DirectoryOf('x'), Path.GetFileName(file)));
+        await replicas.StartAsync("b", "abc");
+        await replicas.WriteAsync('b', "kept too");
+        await replicas.SeesAsync('a', voters: "abc");
+        await replicas.SeesAsync('c', voters: "abc");
+
+        replicas.Release += options => (options.Name, options.Peers["b"]) = ("b", $"127.0.0.1:{replicas.PortOf('x')}");
+        await replicas.StartAsync("x", "abc");
+
+        (await replicas.SaysAsync('a', $"a second 'b' runs at 127.0.0.1:{replicas.PortOf('x')}")).Status.ShouldBe(HealthStatus.Degraded);
+        await replicas.WriteAsync('b', "still a member");
     }
 
     [Fact]

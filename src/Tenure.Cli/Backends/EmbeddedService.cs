@@ -33,7 +33,7 @@ internal sealed class EmbeddedService()
 
     private static readonly Option<string?> RecoverFrom = CommonOptions.Value(
         "--recover-from",
-        "MEMBER@CLUSTER",
+        "VALUE",
         "Replace an embedded cluster whose majority is gone for good. Copy the value from the log.",
         CommonOptions.NotEmpty);
 

@@ -74,4 +74,8 @@ internal static partial class EmbeddedLogMessages
 
     [LoggerMessage(1307, LogLevel.Information, "The embedded member '{Name}' stays for the runs of {Peers}.")]
     public static partial void MemberStays(this ILogger logger, string name, string peers);
+
+    [LoggerMessage(1308, LogLevel.Warning,
+        "The embedded member '{Name}' ignores RecoverFrom, because a majority of the members calls it or has open ports.")]
+    public static partial void RecoveryIgnored(this ILogger logger, string name);
 }

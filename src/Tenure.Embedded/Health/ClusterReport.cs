@@ -12,7 +12,7 @@ internal sealed class ClusterReport
 
     /// <param name="step">What the replica waits for; null if it has a log.</param>
     /// <param name="isExposed">Whether anybody who reaches its port is accepted, although no option allows that.</param>
-    public ClusterReport(Introduction own, Roster roster, AdmissionStep? step, EmbeddedOptions options, bool isExposed)
+    public ClusterReport(Introduction own, Roster roster, AdmissionStep? step, bool hasCredentials, bool isExposed, bool isLongOutage)
     {
         (_own, _contacts) = (own, [.. roster.Contacts]);
         _all = [own, .. roster.PeersOf(own)];
@@ -26,12 +26,10 @@ internal sealed class ClusterReport
 
         int spare = _voters.Count(voter => ReplicaOf(voter) is { Fault: null }) - ((_voters.Length / 2) + 1);
         if (_voters.Length > 0) Members = new([.. own.Members.Select(ToRow).OrderBy(row => row.Name, StringComparer.Ordinal)], spare);
-        Introduction? foreign = roster.Others.Except(_all).FirstOrDefault(other => other.HasData() && own.HasData());
         Problems = Found(
-            (ElectionProblem.NoMajority, own.Fault is null || _voters.Length == 0 ? null : DescribeLostMajority(subject, roster)),
-            (ElectionProblem.OtherCluster, foreign is null ? null : $"'{foreign.Name}' at {Typed(foreign.Address)} belongs to another "
-                + "cluster, so there can be two leaders: correct Peers, or stop the replicas of one cluster and empty their DataDirectory"),
-            (ElectionProblem.Unauthenticated, !isExposed ? null : $"anybody who reaches {subject} is accepted, " + (options.HasCredentials
+            (ElectionProblem.NoMajority, own.Fault is null || _voters is [] ? null : DescribeLostMajority(subject, roster, isLongOutage)),
+            (ElectionProblem.OtherCluster, DescribeRival()),
+            (ElectionProblem.Unauthenticated, !isExposed ? null : $"anybody who reaches {subject} is accepted, " + (hasCredentials
                 ? "until all members run with the Secret or a certificate"
                 : "so deploy a Secret or a CertificateFile, or set AllowUnauthenticated")));
         Warnings = Found(
@@ -39,10 +37,7 @@ internal sealed class ClusterReport
                 is [_, ..] missing ? $"no response from {Locate(missing.Select(member => (NameOf(member), member.Address)))}" : null),
             ("members_differ", DescribeDifference()),
             ("even_members", own.Peers.Count % 2 == 1 ? null : $"Peers has {own.Peers.Count} members: 3 can lose one of them, "
-                + "5 can lose two; an even number can lose no more than the odd number below it"),
-            ("recovery_pending", options.RecoverFrom?.Trim().EndsWith($"@{own.Cluster:x}", StringComparison.Ordinal) is not true
-                ? null
-                : "RecoverFrom names this cluster, and replaces it if that member starts without a majority; remove it if none was lost"));
+                + "5 can lose two; an even number can lose no more than the odd number below it"));
     }
 
     /// <summary>Null until this replica knows the members.</summary>
@@ -52,8 +47,8 @@ internal sealed class ClusterReport
 
     public ElectionProblem[] Warnings { get; } = [];
 
-    /// <summary>The value of <see cref="EmbeddedOptions.RecoverFrom"/> for a member. It names the cluster, so it works only once.</summary>
-    public static string RecoveryKeyOf(Introduction member) => $"{member.Name}@{member.Cluster:x}";
+    /// <summary>The value of <see cref="EmbeddedOptions.RecoverFrom"/>. It names the end of the log, so any write makes it stale.</summary>
+    public static string RecoveryKeyOf(Introduction member) => $"{member.Name}@{member.Cluster:x}-{member.Last.Index}";
 
     public static string Quote(IEnumerable<string> names) =>
         string.Join(", ", names.Order(StringComparer.Ordinal).Select(name => $"'{name}'"));
@@ -103,7 +98,7 @@ internal sealed class ClusterReport
         let reason = Array.Find(_contacts, contact => contact.Address == replica.Address) switch
         {
             { Peer: { } peer } when peer.Name != replica.Name => $"'{peer.Name}' responds there",
-            { Peer: { } peer } => _own.Cluster == 0 ? $"its Peers differ: {ListOf(peer)}" : "it runs, but is no member yet",
+            { Peer: { } peer } => _own.Cluster == 0 ? $"its Peers differ: {ListOf(peer)}" : "it runs, but is no member",
             var failed => failed?.Failure ?? "not tried yet",
         }
         select $"'{replica.Name}' at {Typed(replica.Address)} ({reason})"));
@@ -111,15 +106,27 @@ internal sealed class ClusterReport
     private static string ListOf(Introduction replica) =>
         string.Join(", ", replica.Peers.Select(peer => $"{peer.Key}={Typed(peer.Value)}").Order(StringComparer.Ordinal));
 
-    private string? DescribeLostMajority(string subject, Roster roster)
+    private string? DescribeLostMajority(string subject, Roster roster, bool isLongOutage)
     {
         Introduction[] survivors = [.. _all.Where(replica => replica.Cluster == _own.Cluster)];
         if (Admission.HasMajority(_voters, survivors)) return null;
         string lost = $"{subject} reaches no majority of the voters, which are {Quote(_voters.Select(NameOf))}";
-        if (Admission.MayHaveMajority(_own, roster)) return lost;
+        int emptied = _voters.Count(voter => _all.Any(replica => replica.Cluster == 0 && replica.Name == voter.Name));
+        if (!_own.HasData() || !(isLongOutage || 2 * emptied >= _voters.Length) || Admission.MayHaveMajority(_own, roster)) return lost;
         Introduction best = survivors.OrderByDescending(one => one.Last).ThenBy(one => one.Name, StringComparer.Ordinal).First();
         return $"{lost}. Start them with their data, also if Peers no longer names them. Only if most disks are gone for good, "
             + $"set RecoverFrom to '{RecoveryKeyOf(best)}'";
+    }
+
+    private string? DescribeRival()
+    {
+        Introduction[] peers = [.. _contacts.Select(contact => contact.Peer).OfType<Introduction>().Where(peer => peer.HasData())];
+        if (_own.HasData() && Array.Find(peers, peer => peer.Cluster != _own.Cluster) is { } foreign)
+            return $"'{foreign.Name}' at {Typed(foreign.Address)} belongs to another cluster, so there can be two leaders. Correct Peers, "
+                + "or stop one cluster, empty its directories, and set TokensAbove to the highest token of both";
+        return Array.Find(peers, peer => _all.Any(other => other.Id == peer.Id && other.Address != peer.Address)) is { } copy
+            ? $"a second '{copy.Name}' runs at {Typed(copy.Address)} with a copy of its directory; stop one of the two"
+            : null;
     }
 
     private string? DescribeDifference()

@@ -16,6 +16,8 @@ internal sealed class MemberMonitor(EmbeddedNode node) : IWorkloadMonitor
         string subject = $"the embedded member '{node.Options.Name}'";
         if (node.Started is { IsRemoved: true } && !node.Options.IsListed)
             return new([new(ElectionProblem.NotAMember, $"{subject} was removed, because Peers does not name it; stop this replica")]);
+        if (node.StartFailure is { } failure && node.Report is null)
+            return new([new(ElectionProblem.NotAMember, $"{subject} cannot start: {OneLine.Of(failure)}")]);
         ClusterReport? report = node.Report;
         ElectionProblem[] overload =
             node.Started?.Observer.Overload is { } sign ? [new(ElectionProblem.MemberOverloaded, $"{subject} {Describe(sign)}")] : [];

@@ -15,6 +15,12 @@ namespace Tenure.Embedded;
 /// </summary>
 internal sealed class MemberRun : IAsyncDisposable
 {
+    /// <summary>A recovery cannot be undone, and the names of living members may resolve late.</summary>
+    private static readonly TimeSpan RecoveryDelay = TimeSpan.FromSeconds(10);
+
+    /// <summary>A shorter outage is usually a restart, so no message suggests a recovery before that.</summary>
+    private static readonly TimeSpan LongOutage = TimeSpan.FromMinutes(1);
+
     private readonly EmbeddedOptions _options;
     private readonly ElectionRuntime _runtime;
     private readonly ILogger _logger;
@@ -28,6 +34,8 @@ internal sealed class MemberRun : IAsyncDisposable
 
     /// <summary>Null once the node runs, because it has a whole store.</summary>
     private StoppedMember? _stored;
+
+    private MonotonicTime _workedAt;
 
     /// <param name="directory">This run disposes of it.</param>
     /// <exception cref="NodeStartException">The options do not fit the directory.</exception>
@@ -47,6 +55,7 @@ internal sealed class MemberRun : IAsyncDisposable
         _hooks = new PeerHooks(Meeting.ServeAsync, _timeouts.Note) { UrlFragment = _timeouts.OwnFragment };
         _expiry = new ExpiryWarnings(() => _streams.Certificates, runtime.Time, logger);
         _log = new ClusterLog(options.Name, runtime, logger);
+        _workedAt = runtime.Clock.Now;
     }
 
     public Meeting Meeting { get; }
@@ -65,9 +74,8 @@ internal sealed class MemberRun : IAsyncDisposable
         {
             // The node will open the port again. Until then, it serves only introductions.
             await using TcpPeerNetwork port = TcpPeerNetwork.StartWithoutNode(_setup.Listen, _streams, _hooks, time, _logger);
-            MonotonicTime since = _options.HasNewPorts ? MonotonicTime.LongAgo : _runtime.Clock.Now;
             for (Meeting.Refresh(); !Meeting.HasPolledAll; Meeting.Refresh()) await _runtime.DelayAsync(Meeting.Interval / 8, stop);
-            cluster = _stored is null ? await AwaitAdmissionAsync(waits, since, stop) : Recover(_stored);
+            cluster = _stored is null ? await AwaitAdmissionAsync(waits, stop) : await RecoverAsync(_stored, stop);
         }
 
         if (_directory.IsAuthenticated == _streams.AllowsPlain)
@@ -104,8 +112,9 @@ internal sealed class MemberRun : IAsyncDisposable
         _directory.Dispose();
     }
 
-    private async Task<ulong> AwaitAdmissionAsync(Action waits, MonotonicTime since, CancellationToken stop)
+    private async Task<ulong> AwaitAdmissionAsync(Action waits, CancellationToken stop)
     {
+        MonotonicTime since = _options.HasNewPorts ? MonotonicTime.LongAgo : _runtime.Clock.Now;
         for (; ; await _runtime.DelayAsync(Meeting.Interval, stop))
         {
             Meeting.Refresh();
@@ -122,14 +131,20 @@ internal sealed class MemberRun : IAsyncDisposable
         }
     }
 
-    private ulong Recover(StoppedMember stored)
+    /// <summary>Returns the cluster to start in. If that is the former one, the next write there makes the option's value stale.</summary>
+    private async Task<ulong> RecoverAsync(StoppedMember stored, CancellationToken stop)
     {
         Introduction own = _setup.Self;
+        MonotonicTime due = _runtime.Clock.Now + RecoveryDelay;
+        for (; _runtime.Clock.Now < due; await _runtime.DelayAsync(Meeting.Interval, stop))
+        {
+            Meeting.Refresh();
+            if (!Meeting.Read(roster => Admission.MayHaveMajority(own, roster))) continue;
+            _logger.RecoveryIgnored(own.Name);
+            return own.Cluster;
+        }
+
         Introduction[] survivors = [own, .. Meeting.Read(roster => roster.Others).Where(other => other.Cluster == own.Cluster)];
-        if (Meeting.Read(roster => Admission.MayHaveMajority(own, roster)))
-            throw new NodeStartException(
-                "RecoverFrom names it, but a majority of the members still has open ports; remove that option, "
-                + "or start the lost replicas with empty directories");
         if (survivors.MaxBy(survivor => survivor.Last) is { } best && best.Last > own.Last)
             throw new NodeStartException($"'{best.Name}' has later writes; set RecoverFrom to '{ClusterReport.RecoveryKeyOf(best)}'");
         ulong cluster = _directory.Recover(own, stored);
@@ -158,7 +173,9 @@ internal sealed class MemberRun : IAsyncDisposable
     private void Publish(Introduction own, AdmissionStep? step)
     {
         bool isExposed = _streams.AllowsPlain && !_setup.MayBeOpen;
-        Report = Meeting.Read(roster => new ClusterReport(own, roster, step, _options, isExposed));
+        if (own.Fault is null) _workedAt = _runtime.Clock.Now;
+        bool isLongOutage = _runtime.Clock.Now >= _workedAt + LongOutage;
+        Report = Meeting.Read(roster => new ClusterReport(own, roster, step, _options.HasCredentials, isExposed, isLongOutage));
         _log.Write(Report);
     }
 }

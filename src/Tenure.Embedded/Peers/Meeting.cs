@@ -117,7 +117,8 @@ internal sealed class Meeting(Func<Introduction> describe, MemberStreams streams
                 stream = null;
                 lock (_gate)
                 {
-                    _roster.Failed(address, Describe(exception), requestedAt, isOpen: exception is not ConnectException);
+                    string reason = exception is EndOfStreamException ? "connection closed" : ConnectException.Describe(exception);
+                    _roster.Failed(address, reason, requestedAt, isOpen: exception is not ConnectException);
                     _encrypted.Remove(address);
                 }
             }
@@ -154,25 +155,18 @@ internal sealed class Meeting(Func<Introduction> describe, MemberStreams streams
             await stream.ReadExactlyAsync(words, timeout.Token);
             return Discovery.IsMeeting(words)
                 ? stream
-                : throw new IOException(Discovery.IsQuestion(words) ? "it runs an earlier version of Tenure" : "it is no embedded member");
+                : throw new InvalidDataException(Discovery.IsQuestion(words) ? "it runs an earlier version" : "it is no embedded member");
         }
-        catch
+        catch (Exception exception)
         {
             // A server judges a caller's certificate after the caller's handshake has ended.
             if (stream is SslStream) streams.TryNextWay(remote);
             stream?.Dispose();
             socket.Dispose();
+            // A member that refuses a caller says why only in its own log.
+            if (exception is IOException)
+                throw new IOException("it has ended the handshake; compare the Secret or the certificates, and see its log");
             throw;
         }
     }
-
-    /// <summary>A member that refuses a caller says why only in its own log.</summary>
-    private static string Describe(Exception failure) => failure.GetBaseException() switch
-    {
-        ConnectException or InvalidDataException => failure.Message,
-        EndOfStreamException or SocketException { SocketErrorCode: SocketError.ConnectionReset } =>
-            "it has closed the connection; if that lasts, compare the Secret or the certificates, and see its log",
-        IOException { Source: "System.Net.Security" } => "it has refused TLS; compare the Secret or the certificates, and see its log",
-        _ => ConnectException.Describe(failure),
-    };
 }

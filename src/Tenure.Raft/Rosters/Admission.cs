@@ -48,9 +48,9 @@ internal static class Admission
     public static bool MayHaveMajority(Introduction own, Roster roster)
     {
         KnownMember[] voters = [.. own.Members.Where(member => member.IsVoter)];
-        int running = voters.Count(voter => voter.Id == own.Id || roster.Contacts.Any(contact => contact.Peer is { } peer
-            ? peer.Id == voter.Id && peer.Cluster == own.Cluster
-            : contact.IsOpen && (contact.Address == voter.Address || contact.Address == own.Peers.GetValueOrDefault(voter.Name))));
+        NodeId[] known = [own.Id, .. roster.Others.Concat(roster.Callers).Where(one => one.Cluster == own.Cluster).Select(one => one.Id)];
+        int running = voters.Count(voter => known.Contains(voter.Id) || roster.Contacts.Any(
+            contact => contact.IsOpen && (contact.Address == voter.Address || contact.Address == own.Peers.GetValueOrDefault(voter.Name))));
         return 2 * running > voters.Length;
     }
 

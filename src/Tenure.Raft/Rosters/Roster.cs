@@ -26,8 +26,15 @@ internal sealed class Roster
     /// <summary>The replicas that have recently called this one.</summary>
     public IEnumerable<Introduction> Callers => _callers.Values.Select(call => call.Caller);
 
-    /// <summary>Leaves out other clusters. Earlier versions derived an id from an address, so two clusters can share an id.</summary>
-    public Introduction[] PeersOf(Introduction own) => [.. Others.Where(other => other.Cluster == 0 || other.Cluster == own.Cluster)];
+    /// <summary>
+    /// Leaves out other clusters, with which an earlier version can share an id. If a copy of a member runs beside it, the one
+    /// at the stored address counts.
+    /// </summary>
+    public Introduction[] PeersOf(Introduction own) =>
+    [
+        .. Contacts.Select(contact => contact.Peer).OfType<Introduction>().Where(peer => peer.Cluster == 0 || peer.Cluster == own.Cluster)
+            .OrderBy(peer => own.Members.All(member => member.Address != peer.Address)).DistinctBy(peer => peer.Id),
+    ];
 
     /// <summary>Returns the addresses to poll, and forgets all others.</summary>
     public string[] Addresses(Introduction own, MonotonicTime now)
