@@ -82,9 +82,11 @@ internal sealed class ClusterChecker(Site site)
             if (votes && !cluster.Voters.Contains(core.Id)) site.Report("admission", $"{replica} votes, and was never a voter");
         }
 
-        if (core.Role != Role.Leader) return;
-        if (cluster.Leaders.TryAdd(core.Term, core.Id)) site.Count("election", replica);
-        if (cluster.Leaders[core.Term] != core.Id) site.Report("one-leader-per-term", $"{replica} is the second leader of its term");
+        if (core.Role == Role.Leader && cluster.Leaders.TryAdd(core.Term, core.Id)) site.Count("election", replica);
+        // A leader may begin a change and step down in one batch.
+        bool hasLed = cluster.Leaders.GetValueOrDefault(core.Term) == core.Id;
+        if (core.Role == Role.Leader && !hasLed) site.Report("one-leader-per-term", $"{replica} is the second leader of its term");
+        if (!hasLed) return;
         foreach (Write write in core.Outbox.Writes)
         {
             foreach (Entry entry in write.Entries)
