@@ -13,7 +13,8 @@ internal sealed class RosterHandler(RaftNode raft, Effects effects, AppliedState
 {
     public void Handle(RosterReported report, MonotonicTime now)
     {
-        if (raft.Role != Role.Leader) return;
+        // With an overdue deadline, this leader may be about to notice that it has lost its quorum.
+        if (raft.Role != Role.Leader || raft.NextDeadline <= now) return;
         // A replica that was removed before it had a log is added again. Only then does it join, learn of its removal, and start over.
         MemberPlan plan = new(report.Own, report.Others, Introductions.MembersOf(raft.Configuration, applied.Members), ActivityOf);
         if (plan.Next(address => MemberContext.Write([address])) is { } change) raft.TryChange(change, now, effects);
