@@ -15,6 +15,12 @@ namespace Tenure.Embedded;
 /// </summary>
 internal sealed class MemberRun : IAsyncDisposable
 {
+    /// <summary>A recovery cannot be undone, and the names of living members may resolve late.</summary>
+    private static readonly TimeSpan RecoveryDelay = TimeSpan.FromSeconds(10);
+
+    /// <summary>A shorter outage is usually a restart, so no message suggests a recovery before that.</summary>
+    private static readonly TimeSpan LongOutage = TimeSpan.FromMinutes(1);
+
     private readonly EmbeddedOptions _options;
     private readonly ElectionRuntime _runtime;
     private readonly ILogger _logger;
@@ -28,6 +34,8 @@ internal sealed class MemberRun : IAsyncDisposable
 
     /// <summary>Null once the node runs, because it has a whole store.</summary>
     private StoppedMember? _stored;
+
+    private MonotonicTime _workedAt;
 
     /// <param name="directory">This run disposes of it.</param>
     /// <exception cref="NodeStartException">The options do not fit the directory.</exception>
@@ -47,6 +55,7 @@ internal sealed class MemberRun : IAsyncDisposable
         _hooks = new PeerHooks(Meeting.ServeAsync, _timeouts.Note) { UrlFragment = _timeouts.OwnFragment };
         _expiry = new ExpiryWarnings(() => _streams.Certificates, runtime.Time, logger);
         _log = new ClusterLog(options.Name, runtime, logger);
+        _workedAt = runtime.Clock.Now;
     }
 
     public Meeting Meeting { get; }
@@ -65,9 +74,8 @@ internal sealed class MemberRun : IAsyncDisposable
         {
             // The node will open the port again. Until then, it serves only introductions.
             await using TcpPeerNetwork port = TcpPeerNetwork.StartWithoutNode(_setup.Listen, _streams, _hooks, time, _logger);
-            MonotonicTime since = _options.HasNewPorts ? MonotonicTime.LongAgo : _runtime.Clock.Now;
             for (Meeting.Refresh(); !Meeting.HasPolledAll; Meeting.Refresh()) await _runtime.DelayAsync(Meeting.Interval / 8, stop);
-            cluster = _stored is null ? await AwaitAdmissionAsync(waits, since, stop) : Recover(_stored);
+            cluster = _stored is null ? await AwaitAdmissionAsync(waits, stop) : await RecoverAsync(_stored, stop);
         }
 
         if (_directory.IsAuthenticated == _streams.AllowsPlain)
@@ -88,8 +96,10 @@ internal sealed class MemberRun : IAsyncDisposable
             Introduction own = Meeting.Own;
             if (Meeting.Read(roster => Admission.MustStartOver(own, roster))) node.StopRemoved();
             else node.Report(own, Meeting.Read(roster => roster.PeersOf(own)));
-            RefusePlainIfAllCan(node, own);
-            Publish(own, step: null);
+            RefusePlainIfAllCan(node);
+            // The log is being applied at first, and has former tables of members.
+            bool isCurrent = node.Published.IsCompleted || (node.Status.Applied >= node.Status.Commit && own.IsAmong(own.Members));
+            Publish(isCurrent ? own : own with { Members = [] }, step: null);
             await node.Completion.WaitAsync(Meeting.Interval, _runtime.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -102,8 +112,9 @@ internal sealed class MemberRun : IAsyncDisposable
         _directory.Dispose();
     }
 
-    private async Task<ulong> AwaitAdmissionAsync(Action waits, MonotonicTime since, CancellationToken stop)
+    private async Task<ulong> AwaitAdmissionAsync(Action waits, CancellationToken stop)
     {
+        MonotonicTime since = _options.HasNewPorts ? MonotonicTime.LongAgo : _runtime.Clock.Now;
         for (; ; await _runtime.DelayAsync(Meeting.Interval, stop))
         {
             Meeting.Refresh();
@@ -120,12 +131,20 @@ internal sealed class MemberRun : IAsyncDisposable
         }
     }
 
-    private ulong Recover(StoppedMember stored)
+    /// <summary>Returns the cluster to start in. If that is the former one, the next write there makes the option's value stale.</summary>
+    private async Task<ulong> RecoverAsync(StoppedMember stored, CancellationToken stop)
     {
         Introduction own = _setup.Self;
+        MonotonicTime due = _runtime.Clock.Now + RecoveryDelay;
+        for (; _runtime.Clock.Now < due; await _runtime.DelayAsync(Meeting.Interval, stop))
+        {
+            Meeting.Refresh();
+            if (!Meeting.Read(roster => Admission.MayHaveMajority(own, roster))) continue;
+            _logger.RecoveryIgnored(own.Name);
+            return own.Cluster;
+        }
+
         Introduction[] survivors = [own, .. Meeting.Read(roster => roster.Others).Where(other => other.Cluster == own.Cluster)];
-        if (Admission.HasMajority(own.Members, survivors))
-            throw new NodeStartException("RecoverFrom names it, but a majority of the members runs; remove that option");
         if (survivors.MaxBy(survivor => survivor.Last) is { } best && best.Last > own.Last)
             throw new NodeStartException($"'{best.Name}' has later writes; set RecoverFrom to '{ClusterReport.RecoveryKeyOf(best)}'");
         ulong cluster = _directory.Recover(own, stored);
@@ -134,10 +153,12 @@ internal sealed class MemberRun : IAsyncDisposable
     }
 
     /// <summary>A member that has got its credentials in a deployment must still accept those that wait for their turn.</summary>
-    private void RefusePlainIfAllCan(ClusterNode node, Introduction own)
+    private void RefusePlainIfAllCan(ClusterNode node)
     {
-        if (!_streams.AllowsPlain || !_options.HasCredentials || _options.AllowUnauthenticated || own.Members.Count == 0) return;
-        if (!own.Members.All(member => member.Id == own.Id || Meeting.IsEncrypted(member.Address))) return;
+        if (!_streams.AllowsPlain || !_options.HasCredentials || _options.AllowUnauthenticated) return;
+        // Until this member has caught up, its table can be from a time when it was alone.
+        if (node.Published is not { IsCompletedSuccessfully: true, Result: true }) return;
+        if (!node.Members.All(member => member.Id == node.Status.Member || Meeting.IsEncrypted(member.PeerUrls[0]))) return;
         _streams.RefusePlain();
         try
         {
@@ -152,7 +173,9 @@ internal sealed class MemberRun : IAsyncDisposable
     private void Publish(Introduction own, AdmissionStep? step)
     {
         bool isExposed = _streams.AllowsPlain && !_setup.MayBeOpen;
-        Report = Meeting.Read(roster => new ClusterReport(own, roster, step, _options, isExposed));
+        if (own.Fault is null) _workedAt = _runtime.Clock.Now;
+        bool isLongOutage = _runtime.Clock.Now >= _workedAt + LongOutage;
+        Report = Meeting.Read(roster => new ClusterReport(own, roster, step, _options.HasCredentials, isExposed, isLongOutage));
         _log.Write(Report);
     }
 }

@@ -26,8 +26,15 @@ internal sealed class Roster
     /// <summary>The replicas that have recently called this one.</summary>
     public IEnumerable<Introduction> Callers => _callers.Values.Select(call => call.Caller);
 
-    /// <summary>Leaves out other clusters. Earlier versions derived an id from an address, so two clusters can share an id.</summary>
-    public Introduction[] PeersOf(Introduction own) => [.. Others.Where(other => other.Cluster == 0 || other.Cluster == own.Cluster)];
+    /// <summary>
+    /// Leaves out other clusters, with which an earlier version can share an id. If a copy of a member runs beside it, the one
+    /// at the stored address counts.
+    /// </summary>
+    public Introduction[] PeersOf(Introduction own) =>
+    [
+        .. Contacts.Select(contact => contact.Peer).OfType<Introduction>().Where(peer => peer.Cluster == 0 || peer.Cluster == own.Cluster)
+            .OrderBy(peer => own.Members.All(member => member.Address != peer.Address)).DistinctBy(peer => peer.Id),
+    ];
 
     /// <summary>Returns the addresses to poll, and forgets all others.</summary>
     public string[] Addresses(Introduction own, MonotonicTime now)
@@ -51,8 +58,8 @@ internal sealed class Roster
         _contacts[address] = new Contact(address, requestedAt) { Peer = peer, Since = since };
     }
 
-    public void Failed(string address, string reason, MonotonicTime requestedAt) =>
-        _contacts[address] = new Contact(address, requestedAt) { Failure = reason };
+    public void Failed(string address, string reason, MonotonicTime requestedAt, bool isOpen = false) =>
+        _contacts[address] = new Contact(address, requestedAt) { Failure = reason, IsOpen = isOpen };
 }
 
 /// <summary>The result of the last request to an address.</summary>
@@ -65,4 +72,7 @@ internal sealed record Contact(string Address, MonotonicTime RequestedAt)
     public MonotonicTime Since { get; init; }
 
     public string? Failure { get; init; }
+
+    /// <summary>Whether the port had accepted the connection before that failure.</summary>
+    public bool IsOpen { get; init; }
 }
