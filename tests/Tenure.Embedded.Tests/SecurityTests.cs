@@ -187,7 +187,8 @@ public sealed class SecurityTests
         await using ChildProcess allowed = Start("--allow-unauthenticated", "--", "true");
         (await allowed.WaitForExitAsync()).ShouldBe(0, allowed.Errors.ToString());
 
-        await using ChildProcess existing = Start("--", "sleep", "600");
+        await using ChildProcess existing = Start("--", "bash", "-c", "echo hello > /dev/tcp/10.9.0.1/7001; exec sleep 600");
+        await existing.Errors.WaitForAsync(line => line.Contains("before others can join", StringComparison.Ordinal), "it refuses");
         await existing.Errors.WaitForAsync(line => line.Contains("(unauthenticated)", StringComparison.Ordinal), "it warns");
 
         ChildProcess Start(params string[] rest) => ChildProcess.Start(

@@ -11,7 +11,7 @@ internal sealed class ClusterReport
     private readonly KnownMember[] _voters;
 
     /// <param name="step">What the replica waits for; null if it has a log.</param>
-    /// <param name="isExposed">Whether anybody who reaches its port is accepted, although no option allows that.</param>
+    /// <param name="isExposed">Whether it cannot authenticate all its peers, although no option allows that.</param>
     public ClusterReport(Introduction own, Roster roster, AdmissionStep? step, bool hasCredentials, bool isExposed, bool isLongOutage)
     {
         (_own, _contacts) = (own, [.. roster.Contacts]);
@@ -29,9 +29,9 @@ internal sealed class ClusterReport
         Problems = Found(
             (ElectionProblem.NoMajority, own.Fault is null || _voters is [] ? null : DescribeLostMajority(subject, roster, isLongOutage)),
             (ElectionProblem.OtherCluster, DescribeRival()),
-            (ElectionProblem.Unauthenticated, !isExposed ? null : $"anybody who reaches {subject} is accepted, " + (hasCredentials
-                ? "until all members run with the Secret or a certificate"
-                : "so deploy a Secret or a CertificateFile, or set AllowUnauthenticated")));
+            (ElectionProblem.Unauthenticated, !isExposed ? null : hasCredentials
+                ? $"{subject} accepts anybody, until all members run with the Secret or a certificate"
+                : $"{subject} cannot check who connects, so deploy a Secret or a CertificateFile, or set AllowUnauthenticated"));
         Warnings = Found(
             ("member_missing", own.Members.Where(member => ReplicaOf(member) is null && (member.IsVoter || IsListed(member))).ToArray()
                 is [_, ..] missing ? $"no response from {Locate(missing.Select(member => (NameOf(member), member.Address)))}" : null),

@@ -47,9 +47,8 @@ internal sealed class MemberRun : IAsyncDisposable
         _setup = new MemberSetup(options, _stored);
         if (directory.IsAuthenticated && !options.HasCredentials && !options.AllowUnauthenticated)
             throw new NodeStartException("its cluster accepts only authenticated members; set the Secret or the certificate again");
-        bool allowsPlain = options.AllowUnauthenticated || (_stored is not null && !directory.IsAuthenticated);
-        _streams = new MemberStreams(options, allowsPlain, logger);
-        Meeting = new Meeting(() => _setup.Self with { Presence = presence() }, _streams, runtime, logger);
+        _streams = new MemberStreams(options, AllowsPlain(), logger);
+        Meeting = new Meeting(() => _setup.Self with { Presence = presence() }, _streams, options.ElectionTimeout, runtime, logger);
         _streams.KnownUrls = () => _setup.Self.Peers.Values.Concat(Meeting.Own.Members.Select(member => member.Address));
         _timeouts = new PeerTimeouts(options.ShortestElectionTimeout);
         _hooks = new PeerHooks(Meeting.ServeAsync, _timeouts.Note) { UrlFragment = _timeouts.OwnFragment };
@@ -78,8 +77,8 @@ internal sealed class MemberRun : IAsyncDisposable
             cluster = _stored is null ? await AwaitAdmissionAsync(waits, stop) : await RecoverAsync(_stored, stop);
         }
 
-        if (_directory.IsAuthenticated == _streams.AllowsPlain)
-            MemberDirectory.SetAuthenticated(_options.DataDirectory, !_streams.AllowsPlain);
+        bool isAuthenticated = _options.HasCredentials && !_streams.AllowsPlain;
+        if (_directory.IsAuthenticated != isAuthenticated) MemberDirectory.SetAuthenticated(_options.DataDirectory, isAuthenticated);
         _stored = null;
         _directory.Dispose();
         ClusterNode node = ClusterNode.Start(_setup.ToNodeOptions(new LogIdentity(cluster, self.Id), _streams, _hooks), time, _logger);
@@ -110,6 +109,16 @@ internal sealed class MemberRun : IAsyncDisposable
         _expiry.Dispose();
         _streams.Dispose();
         _directory.Dispose();
+    }
+
+    private bool AllowsPlain()
+    {
+        if (_options.AllowUnauthenticated || (!_options.HasCredentials && _setup.MayBeOpen)) return true;
+        // Without credentials, an empty replica may still join a cluster that has none.
+        if (_stored is null) return !_options.HasCredentials;
+        // A single member of an earlier version had no port, so an upgrade must not open one to everybody.
+        bool isAlone = _setup.Self is { Members.Count: 1, Peers.Count: 1 } self && self.IsAmong(self.Members) && _options.IsListed;
+        return !_directory.IsAuthenticated && !isAlone;
     }
 
     private async Task<ulong> AwaitAdmissionAsync(Action waits, CancellationToken stop)
@@ -172,7 +181,7 @@ internal sealed class MemberRun : IAsyncDisposable
 
     private void Publish(Introduction own, AdmissionStep? step)
     {
-        bool isExposed = _streams.AllowsPlain && !_setup.MayBeOpen;
+        bool isExposed = !_setup.MayBeOpen && (_streams.AllowsPlain || !_options.HasCredentials);
         if (own.Fault is null) _workedAt = _runtime.Clock.Now;
         bool isLongOutage = _runtime.Clock.Now >= _workedAt + LongOutage;
         Report = Meeting.Read(roster => new ClusterReport(own, roster, step, _options.HasCredentials, isExposed, isLongOutage));

@@ -16,10 +16,11 @@ namespace Tenure.Embedded;
 /// Fills a <see cref="Roster"/>: it exchanges introductions with each address, and responds to callers. Each address has a
 /// connection and a thread of its own, so one that hangs delays no other.
 /// </summary>
-internal sealed class Meeting(Func<Introduction> describe, MemberStreams streams, ElectionRuntime runtime, ILogger logger)
+internal sealed class Meeting(
+    Func<Introduction> describe, MemberStreams streams, TimeSpan electionTimeout, ElectionRuntime runtime, ILogger logger)
     : IAsyncDisposable
 {
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
@@ -40,6 +41,8 @@ internal sealed class Meeting(Func<Introduction> describe, MemberStreams streams
 
     /// <summary>Whether each address has responded or failed at least once.</summary>
     public bool HasPolledAll => Read(roster => roster.Contacts.Count == _addresses.Length);
+
+    private TimeSpan RequestTimeout => electionTimeout > MinTimeout ? electionTimeout : MinTimeout;
 
     private MonotonicTime Now => runtime.Clock.Now;
 

@@ -46,7 +46,7 @@ internal sealed class MemberStreams : PeerStreams, IDisposable
         _secrets = [.. options.Secrets.Select(secret => new SharedSecret(secret))];
         _ways = [.. _secrets.Select(secret => (Func<string, SslClientAuthenticationOptions>)(_ => secret.ForServer()))];
         if (_certificates is not null) _ways = [host => _certificates.ForServer(NameInCertificate(host)), .. _ways];
-        AllowsPlain = allowsPlain || _ways.Length == 0;
+        AllowsPlain = allowsPlain;
     }
 
     /// <summary>Whether connections without TLS are accepted and tried.</summary>
@@ -98,7 +98,7 @@ internal sealed class MemberStreams : PeerStreams, IDisposable
     {
         EndPoint peer = socket.RemoteEndPoint!;
         if (_nextWay.Count >= MaxAddresses) _nextWay.Clear();
-        int way = _nextWay.GetValueOrDefault(peer) % (_ways.Length + (AllowsPlain ? 1 : 0));
+        int way = _nextWay.GetValueOrDefault(peer) % Math.Max(_ways.Length + (AllowsPlain ? 1 : 0), 1);
         bool isKept = false;
         try
         {
@@ -127,7 +127,9 @@ internal sealed class MemberStreams : PeerStreams, IDisposable
     {
         lock (_gate)
         {
-            if (!AllowsPlain) throw new AuthenticationException("it has neither the Secret nor a certificate");
+            if (!AllowsPlain)
+                throw new AuthenticationException(
+                    _ways is [] ? "this member needs a Secret before others can join" : "it has neither the Secret nor a certificate");
             _plain.RemoveAll(other => other.SafeHandle.IsClosed);
             _plain.Add(socket);
             return Sockets.Open(socket);

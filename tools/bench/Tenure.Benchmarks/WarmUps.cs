@@ -133,7 +133,7 @@ internal static class WarmUps
     private static async Task WaitUntilIdleAsync()
     {
         await Task.Delay(MinStartup);
-        for (double before = 0; CpuTime() - before > 30; await Task.Delay(TimeSpan.FromSeconds(1))) before = CpuTime();
+        for (double before = 0; CpuTime() - before > 60; await Task.Delay(TimeSpan.FromSeconds(1))) before = CpuTime();
     }
 
     private static double CpuTime() => Environment.CpuUsage.TotalTime.TotalMilliseconds;
