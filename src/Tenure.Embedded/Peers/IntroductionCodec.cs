@@ -40,9 +40,11 @@ internal static class IntroductionCodec
     }
 
     private static bool IsValid(Introduction read) =>
-        read.Id != NodeId.None && read is { Peers.Count: > 0, Members: not null } && read.Members.All(member => member is not null)
+        read.Id != NodeId.None && read is { Peers.Count: > 0, Members: not null, Seen: not null }
+        && read.Members.All(member => member is not null)
         && read.Peers.Keys.Append(read.Name).Append(read.ClusterName).All(FencingToken.IsName)
-        && read.Peers.Values.Append(read.Address).All(url => PeerEndPoint.OfUrl(url) is not null);
+        && read.Peers.Values.Concat(read.Seen).Concat(read.Members.Select(member => member.Address)).Append(read.Address)
+            .All(url => PeerEndPoint.OfUrl(url) is not null);
 }
 
 [JsonSourceGenerationOptions(

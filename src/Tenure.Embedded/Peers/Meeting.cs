@@ -84,7 +84,7 @@ internal sealed class Meeting(
             {
                 lock (_gate) _roster.Called(caller, Now);
                 if (remote is IPEndPoint from) streams.Sockets.Resolver.Suggest(PeerAddress.HostOf(new Uri(caller.Address)), from.Address);
-                if (Node is { } node) own = own.InResponseTo(caller, node.Table);
+                own = Node is { } node ? own.InResponseTo(caller, node.Table) : Read(roster => roster.WithSeen(own));
             }
 
             await IntroductionCodec.WriteAsync(stream, own, idle.Token);

@@ -19,6 +19,7 @@ internal static class Admission
         Introduction[] others = roster.Others;
         if (others.FirstOrDefault(other => own.IsAmong(other.Members)) is { } member) return new Join(member.Cluster);
         if (others.Concat(roster.Callers).FirstOrDefault(other => other.Cluster != 0) is { } existing) return new AwaitCluster(existing);
+        if (others.FirstOrDefault(other => other.Seen.Count > 0) is { } witness) return new AwaitCluster(witness);
 
         string[] missing = [.. Missing(own, roster, other => other.HasListOf(own))];
         if (missing.Length > 0) return new AwaitPeers(missing);

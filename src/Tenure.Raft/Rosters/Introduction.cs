@@ -19,6 +19,12 @@ internal sealed record Introduction(string ClusterName, string Name, string Addr
     /// <summary>Only in a response: whether its cluster has removed the caller, or has replaced the caller's whole cluster.</summary>
     public bool HasRemovedCaller { get; init; }
 
+    /// <summary>
+    /// Only in the response of a replica without a log: the addresses at which it has found members. Members that have moved
+    /// may be in no list.
+    /// </summary>
+    public IReadOnlyList<string> Seen { get; init; } = [];
+
     /// <summary>The options that should be equal on all members, as a text for messages.</summary>
     public string Settings { get; init; } = "";
 

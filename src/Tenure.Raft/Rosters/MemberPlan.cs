@@ -79,15 +79,15 @@ internal sealed class MemberPlan
 
     /// <summary>
     /// A voter that the common list lacks becomes a learner, so that its replica works until it is stopped. Those that are
-    /// gone come first, then those that stop or lag, because the majority must not rely on them. The leader comes last.
+    /// gone come first, then those that are silent, stop or lag, because the majority must not rely on them. The leader is last.
     /// </summary>
     private DemoteVoter? Demotion()
     {
         Introduction common = _staying[0];
         Seat[] listed = [.. Voters.Where(voter => voter.IsListedBy(common))];
         if (!_staying.All(common.HasListOf) || listed.Length < common.Peers.Count) return null;
-        Seat? next = Voters.Except(listed)
-            .OrderBy(voter => !voter.IsGone).ThenBy(voter => voter.IsReady).ThenBy(voter => voter.Member.Id == _leader).FirstOrDefault();
+        Seat? next = Voters.Except(listed).OrderBy(voter => !voter.IsGone).ThenBy(voter => voter.Activity == Activity.Replicating)
+            .ThenBy(voter => voter.IsReady).ThenBy(voter => voter.Member.Id == _leader).FirstOrDefault();
         return next is not null && (next.IsGone || listed.All(voter => voter.IsReady)) ? new DemoteVoter(next.Member.Id) : null;
     }
 

@@ -41,11 +41,16 @@ internal sealed class Roster
     {
         foreach (string silent in _callers.Keys.Where(address => now >= _callers[address].At + CallerTimeout).ToArray())
             _callers.Remove(silent);
+        IEnumerable<string> reported = _callers.Keys.Concat(Others.SelectMany(other => other.Seen).Distinct().Take(MaxCallers));
         string[] addresses =
-            [.. own.Peers.Values.Concat(own.Members.Select(member => member.Address)).Concat(_callers.Keys).Except([own.Address])];
+            [.. own.Peers.Values.Concat(own.Members.Select(member => member.Address)).Concat(reported).Except([own.Address])];
         foreach (string former in _contacts.Keys.Except(addresses).ToArray()) _contacts.Remove(former);
         return addresses;
     }
+
+    /// <summary>The response of a replica without a log.</summary>
+    public Introduction WithSeen(Introduction own) =>
+        own with { Seen = [.. Others.Where(other => other.Cluster != 0).Select(other => other.Address)] };
 
     public void Called(Introduction caller, MonotonicTime now)
     {

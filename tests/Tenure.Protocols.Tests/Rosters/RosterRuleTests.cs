@@ -28,6 +28,15 @@ public sealed class RosterRuleTests
     }
 
     [Fact]
+    public void A_member_that_only_an_empty_peer_reaches_prevents_a_founding_and_is_polled()
+    {
+        Roster roster = Responding(Responding(Member('d', "abcde")).WithSeen(Empty('b', "abc")), Empty('c', "abc"));
+
+        Decide(roster).ShouldBeOfType<AwaitCluster>();
+        roster.Addresses(Empty('a', "abc"), Listened).ShouldContain("d");
+    }
+
+    [Fact]
     public void A_cluster_is_founded_only_if_all_were_empty_at_one_moment()
     {
         Roster roster = Responding(Empty('b', "abc"));

@@ -182,7 +182,7 @@ internal sealed class Replica
     private Introduction Called(Introduction caller)
     {
         _roster.Called(caller, _site.Clock);
-        return Member is null ? Own : Own.InResponseTo(caller, Member.Core.Members);
+        return Member is null ? _roster.WithSeen(Own) : Own.InResponseTo(caller, Member.Core.Members);
     }
 
     private void Decide()
