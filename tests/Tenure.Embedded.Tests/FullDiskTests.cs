@@ -48,6 +48,13 @@ public sealed class FullDiskTests
         await Task.WhenAll(b.StartAsync(), c.StartAsync());
         using LeaderElection first = EmbeddedElection.Create("work", a), second = EmbeddedElection.Create("work", b);
         await using Leadership leadership = await first.CampaignAsync(deadline.Token);
+        // Only followers that are connected to the leader see its port close.
+        foreach (EmbeddedNode follower in new[] { b, c })
+        {
+            Node.ClusterNode member = (await follower.RunningAsync()).Node;
+            await Eventually.IsTrueAsync("it is connected", () => member.Connected.Count() == 2);
+        }
+
         Task<Leadership> next = second.CampaignAsync(deadline.Token).AsTask();
         long read = TimeProvider.System.GetTimestamp();
         TimeSpan promised = leadership.Remaining;

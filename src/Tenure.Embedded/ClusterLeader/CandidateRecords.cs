@@ -19,11 +19,13 @@ internal static class CandidateRecords
 
     public static CandidateRecord? Of(NodeId member, StoreRoot root) => root.Find(KeyOf(member)) is { } found ? Parse(found.Value) : null;
 
-    /// <summary>The records of all members that have a candidate.</summary>
+    /// <summary>The records of all members that have a candidate, from the oldest.</summary>
     public static IEnumerable<(NodeId Member, CandidateRecord Record)> In(StoreRoot root, IClusterNode node) =>
         from member in node.Members
-        let record = Of(member.Id, root)
+        let stored = root.Find(KeyOf(member.Id))
+        let record = stored is null ? null : Parse(stored.Value)
         where record is not null
+        orderby stored.ModRevision.Value
         select (member.Id, record);
 
     /// <summary>Returns the leader of the election, as far as this member and the given root know.</summary>

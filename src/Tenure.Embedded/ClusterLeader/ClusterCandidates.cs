@@ -166,8 +166,9 @@ internal sealed class ClusterCandidates : IAsyncDisposable
                 _failedSuccessor = NodeId.None;
                 throw new NodeException(NodeFailure.BadTransferee);
             case HandOver handOver:
-                NodeId successor = handOver.Successors[_runtime.Random.Next(handOver.Successors.Count)];
-                await HandOverAsync(successor, handOver.Term);
+                // The longest waiter comes first, because a process that has only just started is slow to take over.
+                int choice = _failedSuccessor == NodeId.None ? 0 : _runtime.Random.Next(handOver.Successors.Count);
+                await HandOverAsync(handOver.Successors[choice], handOver.Term);
                 return false;
             default:
                 return false;

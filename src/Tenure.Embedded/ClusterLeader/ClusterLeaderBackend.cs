@@ -27,7 +27,7 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
     {
         DetectsCrashes = true,
         IsSingleElection = true,
-        WarmUpAsync = ClusterWarmUp.RunAsync,
+        WarmUpAsync = () => ClusterWarmUp.RunAsync(node.Options.HasCredentials),
         FindFault = node.FindFault,
         Monitor = new MemberMonitor(node),
     };

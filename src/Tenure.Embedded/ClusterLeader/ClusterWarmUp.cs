@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 
 namespace Tenure.Embedded;
 
@@ -11,21 +12,23 @@ internal static class ClusterWarmUp
 {
     private static readonly string[] Names = ["first", "second"];
 
-    public static async Task RunAsync()
+    /// <param name="usesTls">Whether the real cluster does. The end of such a connection runs other code.</param>
+    public static async Task RunAsync(bool usesTls)
     {
+        string? secret = usesTls ? RandomNumberGenerator.GetHexString(64) : null;
         using WarmUpFolder folder = new();
         string[] addresses = FreeAddresses();
-        await using EmbeddedNode first = new(OptionsOf(Names[0], folder, addresses));
-        await using EmbeddedNode second = new(OptionsOf(Names[1], folder, addresses));
+        await using EmbeddedNode first = new(OptionsOf(Names[0], folder, addresses, secret));
+        await using EmbeddedNode second = new(OptionsOf(Names[1], folder, addresses, secret));
         await Task.WhenAll(first.StartAsync(), second.StartAsync());
         Queue<EmbeddedNode> members = new([first, second]);
         await WarmUp.RunAsync(context => members.Dequeue().Candidate(context.Name, context.Options));
     }
 
-    private static EmbeddedOptions OptionsOf(string name, WarmUpFolder folder, string[] addresses)
+    private static EmbeddedOptions OptionsOf(string name, WarmUpFolder folder, string[] addresses, string? secret)
     {
         EmbeddedOptions options = new() { Name = name, Cluster = "warm-up", DataDirectory = Path.Combine(folder.FullName, name) };
-        options.HasNewPorts = true;
+        (options.Secret, options.HasNewPorts) = (secret, true);
         foreach ((string member, string address) in Names.Zip(addresses)) options.Peers[member] = address;
         return options;
     }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Tenure.Node.Peers;
 using Tenure.Raft;
 using Tenure.Raft.Rosters;
 
@@ -18,11 +19,12 @@ internal static class IntroductionCodec
         await stream.WriteAsync(message, cancellationToken);
     }
 
+    /// <summary>Returns null at the end of the connection. An exception would delay the takeover after a crash.</summary>
     /// <exception cref="InvalidDataException">The message is too long, or not valid.</exception>
-    public static async Task<Introduction> ReadAsync(Stream stream, CancellationToken cancellationToken)
+    public static async Task<Introduction?> ReadAsync(Stream stream, CancellationToken cancellationToken)
     {
         byte[] head = new byte[sizeof(int)];
-        await stream.ReadExactlyAsync(head, cancellationToken);
+        if (!await PeerConnection.TryReadExactlyAsync(stream, head, cancellationToken)) return null;
         uint length = BinaryPrimitives.ReadUInt32LittleEndian(head);
         if (length > MaxBytes) throw new InvalidDataException($"an introduction has {length} bytes, but at most {MaxBytes} are allowed");
         byte[] json = new byte[length];

@@ -73,7 +73,8 @@ internal sealed class Meeting(
         while (true)
         {
             using TimeoutScope idle = runtime.StartTimeout(IdleTimeout, stop);
-            Introduction caller = await IntroductionCodec.ReadAsync(stream, idle.Token), own = Own;
+            if (await IntroductionCodec.ReadAsync(stream, idle.Token) is not { } caller) return;
+            Introduction own = Own;
             if (caller.ClusterName != own.ClusterName)
             {
                 if (_refusals.IsNew($"{(remote as IPEndPoint)?.Address}"))
@@ -138,7 +139,7 @@ internal sealed class Meeting(
         using TimeoutScope timeout = runtime.StartTimeout(RequestTimeout, _stop.Token);
         Introduction own = Own;
         await IntroductionCodec.WriteAsync(stream, own, timeout.Token);
-        Introduction peer = await IntroductionCodec.ReadAsync(stream, timeout.Token);
+        Introduction peer = await IntroductionCodec.ReadAsync(stream, timeout.Token) ?? throw new EndOfStreamException();
         if (peer.ClusterName != own.ClusterName) throw new IOException($"it has the Cluster '{peer.ClusterName}'");
         return peer.Id == own.Id && peer.Cluster == own.Cluster ? throw new IOException("that address leads to this replica") : peer;
     }
