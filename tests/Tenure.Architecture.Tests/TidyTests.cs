@@ -23,6 +23,8 @@ public sealed partial class TidyTests
         "tests/Tenure.Tests/Fences/WriteGapsTests.cs", "tests/Tenure.Tests/JobSets/JobSetStoreTests.cs", // Stand-ins for a slow store.
         "tests/Tenure.Tests/Takeover/PeerListTests.cs", // In the stand-in for a slow record.
         "tests/Tenure.EntityFrameworkCore.Tests/Interleavings/Rival.cs", // Between two reads of the server's locks.
+        // The moment and the length of a fault, and the pace of a replica's work.
+        "tests/Tenure.Embedded.Tests/Deployments/Chain.cs", "tests/Tenure.Embedded.Tests/Deployments/ReplicaProgram.cs",
         // In the manual's slow job and its feed of prices.
         "tests/Released/c3cbb4d4/examples.txt", "tests/Tenure.Examples.Tests/Start/TutorialClasses.cs",
         "tests/Tenure.Examples.Tests/Library/ElectionTests.cs",
