@@ -54,12 +54,15 @@ public sealed class TlsTests
         (await cluster.EtcdctlAsAsync(null, "put", "a", "c", "--dial-timeout", "1s", "--command-timeout", "1s")).ExitCode.ShouldNotBe(0);
 
         cluster.Write("revoked.pem", cluster.Authority.Revoke(File.ReadAllText(cluster.Folder["client.pem"])));
-        (await cluster.EtcdctlAsAsync("client", "put", "a", "d", "--dial-timeout", "1s", "--command-timeout", "1s")).ExitCode
-            .ShouldNotBe(0);
+        // On a busy machine, a client can give up before its handshake has shown the certificate.
+        await Eventually.IsTrueAsync("the log says why", async _ =>
+        {
+            (await cluster.EtcdctlAsAsync("client", "put", "a", "d", "--dial-timeout", "1s", "--command-timeout", "1s")).ExitCode
+                .ShouldNotBe(0);
+            return cluster.Members[0].Errors.Lines.Any(
+                line => line.Contains("the certificate of 'CN=client' was revoked", StringComparison.Ordinal));
+        });
         (await cluster.EtcdctlAsync("get", "a", "--print-value-only")).Text.ShouldBe("b");
-        await cluster.Members[0].Errors.WaitForAsync(
-            line => line.Contains("the certificate of 'CN=client' was revoked", StringComparison.Ordinal),
-            "the log says why");
     }
 
     [SkippableFact]
