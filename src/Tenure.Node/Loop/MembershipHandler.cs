@@ -230,6 +230,7 @@ internal sealed class MembershipHandler(
     {
         AddLearner or AddVoter => configuration.Contains(change.Member),
         PromoteLearner => configuration.IsLastingVoter(change.Member),
+        DemoteVoter => !configuration.IsVoter(change.Member),
         RemoveMember => configuration.IndexOf(change.Member) is var index
             && (index < 0 || configuration.Members[index].Suffrage == Suffrage.Outgoing),
         UpdateMember update => configuration.IndexOf(change.Member) is >= 0 and var index

@@ -15,6 +15,7 @@ internal static class ConfigurationChangeCodec
         Promote = 3,
         Remove = 4,
         Update = 5,
+        Demote = 6,
     }
 
     public static void Write(ArrayBufferWriter<byte> into, ConfigurationChange change)
@@ -24,6 +25,7 @@ internal static class ConfigurationChangeCodec
             AddLearner c => (Kind.AddLearner, c.Context),
             AddVoter c => (Kind.AddVoter, c.Context),
             PromoteLearner => (Kind.Promote, default),
+            DemoteVoter => (Kind.Demote, default),
             RemoveMember => (Kind.Remove, default),
             UpdateMember c => (Kind.Update, c.Context),
             _ => throw new ArgumentException($"{change.GetType().Name} has no encoding.", nameof(change)),
@@ -45,6 +47,7 @@ internal static class ConfigurationChangeCodec
             Kind.AddLearner => new AddLearner(member, context),
             Kind.AddVoter => new AddVoter(member, context),
             Kind.Promote => new PromoteLearner(member),
+            Kind.Demote => new DemoteVoter(member),
             Kind.Remove => new RemoveMember(member),
             Kind.Update => new UpdateMember(member, context),
             _ => null,
